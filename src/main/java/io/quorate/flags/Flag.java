@@ -99,7 +99,7 @@ public enum Flag {
       UINT32,
       "0",
       "maximum number of concurrent long range reads; further reads are queued\n"
-          + "fairly across clients; 0 means the number of processors"),
+          + "fairly across clients; 0 means one per core, up to 32"),
   ADMISSION_EXEMPT_KEYS(
       QUORATE_ONLY,
       STRING,

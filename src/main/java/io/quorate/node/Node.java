@@ -19,6 +19,7 @@ import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.pekko.ApplicationConf;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,16 +64,15 @@ public final class Node implements MemberFacts {
   /** How long a stop waits for its checkpoint, which a large entry or a snapshot may delay. */
   private static final Duration LAST_CHECKPOINT_MAX = Duration.ofSeconds(2);
 
-  /** Twice the threads of the reader pool, so that none waits for the next task to arrive. */
-  private static final int CLIENT_READS_MAX = 8;
-
   final NodeAssembly parts;
   private final FairExecutor clientReads;
   private final Availability availability;
 
   private Node(NodeAssembly parts) {
     this.parts = parts;
-    this.clientReads = new FairExecutor(parts.threads.readerPool(), CLIENT_READS_MAX);
+    // Twice the threads of the pool, so that none waits for the next task to arrive.
+    int readsMax = 2 * ApplicationConf.readers(parts.threads.system().settings().config());
+    this.clientReads = new FairExecutor(parts.threads.readerPool(), readsMax);
     this.availability =
         new Availability(
             parts.settings,

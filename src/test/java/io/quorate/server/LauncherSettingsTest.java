@@ -52,13 +52,13 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
-        .filteredOn(flag -> !flag.matches("-XX:(Tier4|CompileCommand|.*HugePages).*"))
+        .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx2g", "-XX:+UseZGC", conf);
     assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
     Map<String, String> overriding =
         Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "256m", "QUORATE_GC", "G1GC");
     assertThat(flags(overriding, "serve"))
-        .filteredOn(flag -> !flag.matches("-XX:(Tier4|CompileCommand|.*HugePages).*"))
+        .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx256m", "-XX:+UseG1GC", conf);
   }
 
@@ -341,5 +341,32 @@ class LauncherSettingsTest extends LauncherTree {
     }
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
     return run(env, launcher.toString(), "serve").out().lines().toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "64, 128m, '', CICompilerCount=3 ParallelGCThreads=4",
+    "192, 8g, '', CICompilerCount=12 ParallelGCThreads=43",
+    "64, 2g, '', ''",
+    "4, 128m, '', ''",
+    "64, 128m, -XX:ConcGCThreads=9, CICompilerCount=3",
+    "64, 128m, -XX:ParallelGCThreads=9 -XX:CICompilerCount=9, ''"
+  })
+  void threadsOfTheJvmFitTheHeapUnlessTheyAreSet(
+      int processors, String heap, String own, String expected) throws Exception {
+    makeJar();
+    Map<String, String> env =
+        Map.of(
+            "QUORATE_JAVA",
+            jdk("jdk", "17").toString(),
+            "QUORATE_HEAP",
+            heap,
+            "JAVA_TOOL_OPTIONS",
+            "-XX:ActiveProcessorCount=" + processors + " " + own);
+    List<String> threads =
+        flags(env, "serve").stream()
+            .filter(flag -> flag.matches(".*(GCThreads|CompilerCount).*"))
+            .toList();
+    assertThat(String.join(" ", threads).replace("-XX:", "")).isEqualTo(expected);
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.net.tls;
 import io.quorate.base.Heap;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Cores;
 import io.quorate.platform.threads.Daemons;
 import java.time.Duration;
 import java.util.Comparator;
@@ -77,7 +78,7 @@ public final class Handshakes {
   }
 
   private static Handshakes of(String name, Duration timeout) {
-    int cores = Runtime.getRuntime().availableProcessors();
+    int cores = Cores.OF_PROCESS.count();
     return new Handshakes(
         threads(name, cores), timeout, timeout.plus(QUEUED_MAX), TURNS_MAX, WAITING_BYTES_MAX);
   }

@@ -1,6 +1,7 @@
 package io.quorate.node.threads;
 
 import com.typesafe.config.Config;
+import io.quorate.platform.threads.Cores;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -9,13 +10,12 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
-import org.apache.pekko.dispatch.ThreadPoolConfig;
 
 /**
  * Makes a {@link RelayPool} the executor of a dispatcher. The dispatcher's section names this class
  * as {@code executor}. Its section {@code relay-pool} sets the number of running threads with the
- * settings of Pekko's own pools: {@code parallelism-min}, {@code -factor} (of the cores) and {@code
- * -max}. The threads of {@code pollers} and {@code spare} are added to these.
+ * settings of Pekko's own pools: {@code parallelism-min}, {@code -factor} (of the {@link Cores})
+ * and {@code -max}. The threads of {@code pollers} and {@code spare} are added to these.
  *
  * <p>With {@code relay-pool.of} the dispatcher runs its tasks in the pool of another dispatcher,
  * which must be in use already. {@code as} says whether they are tasks of its {@linkplain
@@ -52,10 +52,11 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
   }
 
   private RelayPool pool(String id, ThreadFactory threads) {
+    int scaled =
+        (int) Math.ceil(Cores.OF_PROCESS.count() * settings.getDouble("parallelism-factor"));
     int workers =
-        ThreadPoolConfig.scaledPoolSize(
-            settings.getInt("parallelism-min"),
-            settings.getDouble("parallelism-factor"),
+        Math.min(
+            Math.max(scaled, settings.getInt("parallelism-min")),
             settings.getInt("parallelism-max"));
     Key key = new Key(system, id);
     RelayPool pool =

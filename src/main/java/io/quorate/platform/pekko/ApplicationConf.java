@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigValue;
+import io.quorate.platform.threads.Cores;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ import java.util.Optional;
 public final class ApplicationConf {
   /** The system property with the configuration directory, which the launcher sets. */
   private static final String DIRECTORY = "quorate.conf";
+
+  private static final String READERS =
+      "quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size";
 
   private static final ClassLoader LOADER = ApplicationConf.class.getClassLoader();
 
@@ -115,8 +119,18 @@ public final class ApplicationConf {
   public static Config resolve(Config overrides, String resource) {
     return overrides
         .withFallback(ConfigFactory.parseResources(LOADER, resource))
+        .withFallback(ConfigFactory.parseMap(Map.of(READERS, Cores.OF_PROCESS.readers())))
         .withFallback(libraryDefaults())
         .resolve();
+  }
+
+  /** The threads for range reads in {@code config}; the default if their pool has no fixed size. */
+  public static int readers(Config config) {
+    try {
+      return config.getInt(READERS);
+    } catch (ConfigException.Missing | ConfigException.WrongType otherPool) {
+      return Cores.OF_PROCESS.readers();
+    }
   }
 
   /** The {@code reference.conf} of all libraries. The first call parses and caches them. */

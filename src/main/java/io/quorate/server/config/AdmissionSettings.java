@@ -2,6 +2,7 @@ package io.quorate.server.config;
 
 import io.quorate.flags.Flag;
 import io.quorate.flags.FlagValues;
+import io.quorate.platform.threads.Cores;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public record AdmissionSettings(long writeBytes, int longRanges, List<String> ex
     return Optional.of(
         new AdmissionSettings(
             writeBytes == 0 ? Long.MAX_VALUE : writeBytes,
-            longRanges == 0 ? Runtime.getRuntime().availableProcessors() : longRanges,
+            longRanges == 0 ? Cores.OF_PROCESS.longRanges() : longRanges,
             Arrays.stream(values.text(Flag.ADMISSION_EXEMPT_KEYS).split(",", -1))
                 .filter(key -> !key.isEmpty())
                 .toList()));

@@ -3,6 +3,7 @@ package io.quorate.server.login;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.platform.threads.Cores;
 import io.quorate.server.config.LoginSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -53,7 +54,7 @@ public final class PasswordHasher implements AutoCloseable {
 
   /** Creates a hasher that uses half of the processors, and no thread before it is needed. */
   public PasswordHasher(int cost) {
-    this(cost, Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    this(cost, Cores.OF_PROCESS.half());
   }
 
   /**

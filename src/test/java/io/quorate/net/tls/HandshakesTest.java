@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.sockets.Sockets;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.Cores;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -241,7 +242,7 @@ class HandshakesTest {
 
   @Test
   void clientsUseAllCoresAndDelayNoPeer() {
-    int cores = Runtime.getRuntime().availableProcessors();
+    int cores = Cores.OF_PROCESS.count();
     AtomicInteger running = new AtomicInteger();
     CompletableFuture<Void> ofPeer = new CompletableFuture<>();
     try {

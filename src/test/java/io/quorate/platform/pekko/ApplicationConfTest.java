@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.platform.threads.Cores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,10 +115,20 @@ class ApplicationConfTest {
     assertThat(
             ConfigFactory.parseString(examples)
                 .withoutPath(LEVEL)
+                .withoutPath("quorate.node.reader-dispatcher")
                 .withoutPath("pekko.discovery")
                 .entrySet())
         .hasSizeGreaterThan(4)
         .allSatisfy(
             each -> assertThat(defaults.getValue(each.getKey())).isEqualTo(each.getValue()));
+  }
+
+  @Test
+  void readersFollowTheCoresUnlessTheyAreSet() throws IOException {
+    assertThat(ApplicationConf.readers(member())).isEqualTo(Cores.OF_PROCESS.readers());
+    write("quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size = 40");
+    assertThat(ApplicationConf.readers(member())).isEqualTo(40);
+    write("quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size = off");
+    assertThat(ApplicationConf.readers(member())).isEqualTo(Cores.OF_PROCESS.readers());
   }
 }
