@@ -6,6 +6,8 @@ import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmRequest.AlarmAction;
 import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.MemberAddRequest;
+import io.quorate.proto.health.HealthCheckRequest;
+import io.quorate.proto.health.HealthCheckResponse.ServingStatus;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.Product;
@@ -264,5 +266,26 @@ class HealthIT {
         .atMost(WITHIN)
         .until(() -> request(left, "GET /health").contains("RAFT NO LEADER"));
     return left;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void onlyQuorateTellsGrpcClientsThatItHasNoLeader(Product product) throws Exception {
+    List<ServerProcess> servers = createCluster(2, product.server(), folder);
+    ServerProcess.startAll(servers);
+    servers.get(1).kill();
+    Awaitility.await()
+        .until(() -> request(servers.get(0), "GET /metrics").contains("etcd_server_has_leader 0"));
+    ServingStatus expected =
+        product == Product.ETCD ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+    try (EtcdClient client = new EtcdClient(servers.get(0).endpoint())) {
+      Awaitility.await()
+          .until(
+              () ->
+                  client
+                          .call(EtcdClient.HEALTH_CHECK, HealthCheckRequest.getDefaultInstance())
+                          .getStatus()
+                      == expected);
+    }
   }
 }

@@ -42,6 +42,8 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import io.quorate.proto.health.HealthCheckRequest;
+import io.quorate.proto.health.HealthCheckResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -92,6 +94,14 @@ public final class EtcdClient implements AutoCloseable {
           "Maintenance/Alarm",
           AlarmRequest.getDefaultInstance(),
           AlarmResponse.getDefaultInstance());
+  public static final MethodDescriptor<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
+      unary(
+              "Health/Check",
+              HealthCheckRequest.getDefaultInstance(),
+              HealthCheckResponse.getDefaultInstance())
+          .toBuilder()
+          .setFullMethodName("grpc.health.v1.Health/Check")
+          .build();
   public static final MethodDescriptor<MemberAddRequest, MemberAddResponse> MEMBER_ADD =
       unary(
           "Cluster/MemberAdd",
