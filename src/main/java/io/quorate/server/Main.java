@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import io.quorate.platform.os.CurrentProcess;
+import io.quorate.platform.threads.Cores;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.training.TrainingRun;
 import java.io.PrintStream;
@@ -43,16 +44,14 @@ public final class Main {
   /** Serves members that {@code given} starts until a signal, and ends the process. */
   static void run(MemberStarter given, String... args) {
     // With one worker the JDK starts a thread for each asynchronous task instead of using the pool.
-    if (Runtime.getRuntime().availableProcessors() <= 2
-        && System.getProperty(COMMON_POOL) == null) {
-      System.setProperty(COMMON_POOL, "2");
-    }
+    System.getProperties()
+        .putIfAbsent(COMMON_POOL, Integer.toString(Math.max(2, Cores.OF_PROCESS.half())));
     Locale.setDefault(Locale.ROOT);
     shortenDnsCache();
     ignoreServerNames();
     HeapSizer.start();
     Signals signals = Signals.install();
-    MemberStarter starter = given;
+    MemberStarter starter = CodeGuard.after(given);
     List<String> arguments = List.of(args);
     CompletionStage<Signals.Signal> stop = signals.received();
     String trainingDir = System.getProperty(TRAIN);

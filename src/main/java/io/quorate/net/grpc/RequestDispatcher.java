@@ -8,6 +8,7 @@ import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.LinkageErrors;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +66,7 @@ final class RequestDispatcher implements HttpHandler {
     }
 
     void logUnexpected(String path, Throwable error) {
+      LinkageErrors.notice(error);
       if (!(error instanceof com.google.protobuf.InvalidProtocolBufferException)) {
         LOG.atWarn().addKeyValue("method", path).setCause(error).log("call failed unexpectedly");
       }

@@ -1,5 +1,6 @@
 package io.quorate.net.peer;
 
+import io.quorate.platform.threads.LinkageErrors;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ final class OpenConnections {
           opened(closer);
           ended.whenComplete(
               (done, error) -> {
+                LinkageErrors.notice(error);
                 try {
                   onEnd.accept(done, error);
                 } finally {

@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.LogSanitizer;
 import io.quorate.net.peer.PeerRequestCodec.Request;
 import io.quorate.net.peer.PeerRequestCodec.Response;
+import io.quorate.platform.threads.LinkageErrors;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +36,7 @@ final class PeerRequestServer {
       answer(request)
           .whenComplete(
               (bytes, error) -> {
+                LinkageErrors.notice(error);
                 unanswered.decrementAndGet();
                 reply(request.id(), bytes, error);
               });

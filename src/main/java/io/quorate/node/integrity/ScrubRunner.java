@@ -10,6 +10,7 @@ import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.LinkageErrors;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import java.time.Duration;
@@ -130,7 +131,13 @@ final class ScrubRunner implements MetricsSource {
     idle -= skipped;
     threads.schedule(
         STEP_EVERY.multipliedBy(skipped + 1L),
-        () -> tick().whenComplete((done, failure) -> scheduleTick()));
+        () ->
+            tick()
+                .whenComplete(
+                    (done, failure) -> {
+                      LinkageErrors.notice(failure);
+                      scheduleTick();
+                    }));
   }
 
   /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */

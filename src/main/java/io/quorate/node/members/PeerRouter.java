@@ -20,6 +20,7 @@ import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.threads.Failures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -176,7 +177,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
     beingAsked.remove(member);
     if (failure != null) {
       LOG.atWarn()
-          .addKeyValue("error", failure.getMessage())
+          .addKeyValue("error", Failures.unwrap(failure).getMessage())
           .log("cannot ask other members for the cluster's members");
     }
   }

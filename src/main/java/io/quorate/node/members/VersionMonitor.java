@@ -10,6 +10,7 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -135,7 +136,7 @@ public final class VersionMonitor {
             (done, failure) -> {
               if (failure != null) {
                 LOG.atWarn()
-                    .addKeyValue("error", failure.getMessage())
+                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
                     .log("failed to update the cluster version");
               }
             });

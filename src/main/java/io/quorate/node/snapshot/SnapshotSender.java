@@ -11,6 +11,7 @@ import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -84,7 +85,7 @@ public final class SnapshotSender {
               if (failure != null) {
                 LOG.atWarn()
                     .addKeyValue("member-id", Long.toHexString(to))
-                    .addKeyValue("error", failure.getMessage())
+                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
                     .log("failed to send a snapshot");
               }
               ended(to, failure == null);

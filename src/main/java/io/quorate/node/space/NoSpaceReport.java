@@ -5,6 +5,7 @@ import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.node.apply.StateSummary;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -52,7 +53,7 @@ public final class NoSpaceReport {
                   log(levels.get(0), levels.get(1));
                 } else {
                   LOG.atInfo()
-                      .addKeyValue("error", failure.getMessage())
+                      .addKeyValue("error", Failures.unwrap(failure).getMessage())
                       .log("largest prefixes not determined");
                 }
               });

@@ -35,6 +35,7 @@ public final class Daemons {
           try {
             result.complete(task.call());
           } catch (Exception | Error e) {
+            LinkageErrors.notice(e);
             result.completeExceptionally(e);
           }
         });

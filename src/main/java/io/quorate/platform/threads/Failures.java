@@ -6,8 +6,12 @@ import java.util.concurrent.CompletionException;
 public final class Failures {
   private Failures() {}
 
-  /** {@code failure} without the wrapper that dependent stages add. */
+  /**
+   * {@code failure} without the wrapper that dependent stages add. Stages catch even errors, so
+   * {@link LinkageErrors} sees it first.
+   */
   public static Throwable unwrap(Throwable failure) {
+    LinkageErrors.notice(failure);
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }

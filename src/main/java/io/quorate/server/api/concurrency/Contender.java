@@ -7,6 +7,7 @@ import io.quorate.net.grpc.pekko.Call;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.Failures;
 import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
@@ -200,7 +201,7 @@ final class Contender {
               if (failure != null) {
                 LOG.atDebug()
                     .addKeyValue("lease", place.lease())
-                    .addKeyValue("error", failure.getMessage())
+                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
                     .log("the key of a client that gave up remains until its lease expires");
               }
             });

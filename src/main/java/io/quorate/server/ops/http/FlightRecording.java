@@ -63,8 +63,8 @@ final class FlightRecording {
   }
 
   private static Recording begin() {
-    checkNoneRuns();
     try {
+      checkNoneRuns();
       Recording recording = new Recording(Configuration.getConfiguration(EVENTS));
       PRIVATE_EVENTS.forEach(recording::disable);
       recording.setName("quorate");
@@ -75,6 +75,9 @@ final class FlightRecording {
       throw new UncheckedIOException(e);
     } catch (ParseException e) {
       throw new IllegalStateException("the JDK has a malformed profile", e);
+    } catch (LinkageError e) {
+      // Without the cause, which would end the member for the sake of a profile.
+      throw new IllegalStateException("the flight recorder cannot be loaded: " + e);
     }
   }
 
