@@ -64,12 +64,20 @@ class LongUptimeIT {
     List<String> ctl = Product.ETCD.tool("ctl");
     try (ServerProcess server =
         ServerProcess.start(
-            withOptions("-Xmx1g " + keyLimit(23), Servers.underTest()),
+            withOptions(
+                "-Xmx1g -Djavax.net.debug=ssl:handshake " + keyLimit(23), Servers.underTest()),
             folder,
             List.of("--auto-tls", LARGE, "--tls-max-version=" + version))) {
       assertThat(run(ctl, server, VALUE, "put k " + LARGE).output()).isEqualTo("OK\n");
       assertThat(run(ctl, server, "", "get k").output().replace(VALUE, "all"))
           .isEqualTo("k\nall\n");
+      // Whether Go gives up depends on what is sent between the requests, so count them too.
+      long requests =
+          Files.readAllLines(server.logFile(), StandardCharsets.ISO_8859_1).stream()
+              .filter(line -> line.contains("Produced KeyUpdate"))
+              .count();
+      // One for each half of the limit that was received, and one for the limit that was sent.
+      assertThat(requests).isEqualTo(version.equals("TLS1.3") ? 3 + 1 : 0);
     }
   }
 
