@@ -3,6 +3,7 @@ package io.quorate.tools.bench;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.client.ClientException;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
@@ -37,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.HdrHistogram.Recorder;
 
 /**
@@ -54,6 +56,7 @@ final class ControlPlane implements AutoCloseable {
   private static final long EVENT_TTL_SECONDS = 60;
   private static final Duration GRANT_EVERY = Duration.ofSeconds(10);
   private static final Duration LIST_EVERY = Duration.ofSeconds(7);
+  private static final Duration REWATCH_AFTER = Duration.ofSeconds(1);
   private static final int LIST_PAGE_KEYS = 500;
   private static final int CREATIONS_AT_ONCE = 20;
 
@@ -77,6 +80,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   private final Connections servers;
+  private final Predicate<Throwable> isTolerated;
   private final AtomicLongArray modRevisions;
   private final AtomicLong revision = new AtomicLong();
   private final AtomicLong lease = new AtomicLong();
@@ -91,6 +95,12 @@ final class ControlPlane implements AutoCloseable {
   private volatile long seen;
 
   ControlPlane(List<ChannelSettings> members, int objects) {
+    this(members, objects, error -> false);
+  }
+
+  /** Continues after the errors that {@code isTolerated} accepts, and opens such watches again. */
+  ControlPlane(List<ChannelSettings> members, int objects, Predicate<Throwable> isTolerated) {
+    this.isTolerated = isTolerated;
     this.servers = new Connections(members, SERVERS);
     this.modRevisions = new AtomicLongArray(objects);
     random.nextBytes(noise);
@@ -115,8 +125,7 @@ final class ControlPlane implements AutoCloseable {
   void start(int writesPerSecond, Duration compactEvery, Load.Observer observer)
       throws IOException {
     for (int server = 0; server < SERVERS; server++) {
-      GrpcChannel channel = servers.of(server).channel();
-      channel.open(channel.stream(RpcMethods.WATCH, new Watches()));
+      new Watches(servers.of(server).channel()).open();
     }
     Duration period = Duration.ofSeconds(1).dividedBy(writesPerSecond);
     repeat(period, (turn, due) -> timed(writes, due, write(turn, due)));
@@ -174,7 +183,7 @@ final class ControlPlane implements AutoCloseable {
             .whenComplete(
                 (answer, error) -> {
                   room.release();
-                  if (error != null) {
+                  if (error != null && !isTolerated.test(error)) {
                     failure.complete(String.valueOf(error.getMessage()));
                   }
                 });
@@ -290,6 +299,16 @@ final class ControlPlane implements AutoCloseable {
 
   /** The watches of one server. */
   private final class Watches extends GrpcStream.Receiver<WatchRequest, WatchResponse> {
+    private final GrpcChannel channel;
+
+    Watches(GrpcChannel channel) {
+      this.channel = channel;
+    }
+
+    void open() {
+      channel.open(channel.stream(RpcMethods.WATCH, this));
+    }
+
     @Override
     public void onOpen(GrpcStream<WatchRequest, WatchResponse> stream) {
       stream.request(1);
@@ -317,7 +336,12 @@ final class ControlPlane implements AutoCloseable {
 
     @Override
     public void onEnd(GrpcStream<WatchRequest, WatchResponse> stream, Code code, String text) {
-      failure.complete("a watch was cancelled: " + text);
+      String message = "a watch was cancelled: " + text;
+      if (!timer.isShutdown() && isTolerated.test(new ClientException.Unavailable(message))) {
+        var unused = timer.schedule(this::open, REWATCH_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+      } else {
+        failure.complete(message);
+      }
     }
   }
 }
