@@ -71,6 +71,7 @@ jobs:
           - portability
           - seeded
           - simulation
+          - soak
           - takeover
           - tools
           - undo
