@@ -16,10 +16,10 @@ public final class CompactionPacer {
   public static final Duration SLICE = Duration.ofMillis(1);
 
   /** How many times as long as a slice the pause after it is. */
-  public static final int PAUSE_FACTOR = 15;
+  public static final int PAUSE_FACTOR = 30;
 
   /** After this time, a compaction continues at full speed. */
-  public static final Duration PACED_MAX = Duration.ofMinutes(1);
+  public static final Duration PACED_MAX = Duration.ofMinutes(2);
 
   /** It also does once the store has grown by this much, or by this part of the free quota. */
   static final long GROWTH_BYTES_MAX = 64L << 20;
