@@ -386,6 +386,7 @@ final class NodeAssembly {
             actors.checkpointer(),
             raft,
             limits,
+            settings.self().id(),
             threads));
   }
 

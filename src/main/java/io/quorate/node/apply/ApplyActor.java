@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -136,6 +137,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       ActorRef<Checkpointer.Command> checkpointer,
       RaftListener raft,
       NodeLimits limits,
+      long memberId,
       MemberThreads threads) {}
 
   /**
@@ -203,7 +205,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     this.restore = restore;
     this.limits = dependencies.limits();
     this.clock = dependencies.threads().clock();
-    this.pace = new CheckpointPace(clock.nanoTime());
+    this.pace =
+        new CheckpointPace(
+            clock.nanoTime(), new SplittableRandom(dependencies.memberId())::nextDouble);
     this.machine = restore.get();
     timers.startTimerWithFixedDelay(Signal.TICK, TICK);
     publishSummary();

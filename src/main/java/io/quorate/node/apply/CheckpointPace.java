@@ -2,6 +2,7 @@ package io.quorate.node.apply;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
 
 /**
  * Decides when a memtable that is not full is written. Syncs of the log wait for a checkpoint, and
@@ -24,16 +25,29 @@ final class CheckpointPace {
   /** How many times as long as the last checkpoint the next one waits. */
   private static final int PAUSE_FACTOR = 20;
 
+  /**
+   * Members apply the same rows, so with equal thresholds all would sync at once, and no majority
+   * could hide the delay. Each checkpoint therefore lowers its thresholds by up to this part.
+   */
+  private static final double JITTER = 0.5;
+
+  private final DoubleSupplier random;
+  private double scale = 1;
   private long beganNanos;
   private long tookNanos;
 
-  CheckpointPace(long nowNanos) {
+  /**
+   * @param random gives numbers from 0 to 1 that differ between members
+   */
+  CheckpointPace(long nowNanos, DoubleSupplier random) {
+    this.random = random;
     this.beganNanos = nowNanos;
   }
 
   /** A new memtable has become the active one. */
   void began(long nowNanos) {
     beganNanos = nowNanos;
+    scale = 1 - JITTER * random.getAsDouble();
   }
 
   /** The previous memtable is on disk. */
@@ -45,8 +59,9 @@ final class CheckpointPace {
   boolean isDue(long nowNanos, int rows, long heapBytes) {
     long age = nowNanos - beganNanos;
     return age >= AGE_MAX.toNanos()
-        || (heapBytes >= EARLY_BYTES_MIN
-            && rows <= LIGHT_ROWS_MAX * TimeUnit.NANOSECONDS.toSeconds(age)
-            && age >= Math.max(AGE_MIN.toNanos(), PAUSE_FACTOR * tookNanos));
+        || (heapBytes >= (long) (scale * EARLY_BYTES_MIN)
+            && rows <= LIGHT_ROWS_MAX * TimeUnit.NANOSECONDS.toMillis(age) / 1_000
+            && age
+                >= Math.max((long) (scale * (double) AGE_MIN.toNanos()), PAUSE_FACTOR * tookNanos));
   }
 }

@@ -9,16 +9,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CheckpointPaceTest {
   @ParameterizedTest
   @CsvSource({
-    "10, 300, 2000000, 1000",
-    "200, 300, 2000000, 4000",
-    "900, 300, 2000000, 10000",
-    "10, 3, 1000, 10000",
-    "10, 20000, 2000000, 10000"
+    "10, 300, 2000000, 0, 1000",
+    "10, 300, 2000000, 0.5, 750",
+    "10, 300, 800000, 0, 10000",
+    "10, 300, 800000, 0.5, 750",
+    "200, 300, 2000000, 0.5, 4000",
+    "900, 300, 2000000, 0, 10000",
+    "10, 3, 1000, 0, 10000",
+    "10, 20000, 2000000, 0, 10000"
   })
   void isEarlyOnlyAfterAQuickCheckpointAndUnderALightLoad(
-      long took, int rows, long bytes, long due) {
+      long took, int rows, long bytes, double random, long due) {
     long begin = Long.MAX_VALUE - 5;
-    CheckpointPace pace = new CheckpointPace(0);
+    CheckpointPace pace = new CheckpointPace(0, () -> random);
     pace.began(begin);
     pace.written(begin + TimeUnit.MILLISECONDS.toNanos(took));
     assertThat(pace.isDue(begin + TimeUnit.MILLISECONDS.toNanos(due) - 1, rows, bytes)).isFalse();
