@@ -40,7 +40,6 @@ var (
 	objects   = flag.Int("objects", 10000, "number of objects")
 	duration  = flag.Duration("for", 3*time.Minute, "length of the run")
 	window    = flag.Duration("window", 30*time.Second, "time between two lines")
-	compact   = flag.Duration("compact", 30*time.Second, "time between two compactions")
 
 	put, get, lag      samples
 	failures, revision atomic.Int64
@@ -133,7 +132,7 @@ func connect() (*etcd.Client, error) {
 
 func main() {
 	flag.Parse()
-	if *endpoints == "" || *writes < 1 || *objects < 1 || *window <= 0 || *compact <= 0 {
+	if *endpoints == "" || *writes < 1 || *objects < 1 || *window <= 0 {
 		flag.Usage()
 		os.Exit(2)
 	}
@@ -230,7 +229,7 @@ func main() {
 			}
 		})
 	})
-	go every(*compact, func(_ int, planned time.Time) {
+	go every(30*time.Second, func(_ int, planned time.Time) {
 		if at := compactAt.Swap(revision.Load()); at > 0 {
 			call("compact", nil, planned, func(ctx context.Context) error { _, err := clients[0].Compact(ctx, at); return err })
 		}
