@@ -47,6 +47,9 @@ class SoakIT {
   private static final Duration TURN_EVERY = Duration.ofSeconds(5);
   private static final Duration LEASE_TTL = Duration.ofSeconds(30);
 
+  /** An election restarts the TTL of a lease, so those of the load need over a minute to expire. */
+  private static final Duration LEADER_EVERY = Duration.ofSeconds(80);
+
   /** Eight times in a run, but every one to four minutes. */
   private static final Duration REPLACE_EVERY =
       Duration.ofSeconds(Math.max(60, Math.min(240, LENGTH.toSeconds() / 8)));
@@ -149,9 +152,13 @@ class SoakIT {
   /** Each event waits for the one before, so a slow machine runs fewer of them. */
   private void runRounds(EverydayLoad load, Backups backups, CompletableFuture<Boolean> samples) {
     Duration replacement = report.elapsed().plus(REPLACE_EVERY);
+    Duration election = Duration.ZERO;
     while (!samples.isDone()) {
       Duration due = report.elapsed().plus(ROUND_EVERY);
-      step("a change of leader", cluster::changeLeader);
+      if (isPast(election)) {
+        step("a change of leader", cluster::changeLeader);
+        election = report.elapsed().plus(LEADER_EVERY);
+      }
       if (isPast(replacement)) {
         replacement = report.elapsed().plus(REPLACE_EVERY);
         step("a replacement", cluster::replaceThird);
