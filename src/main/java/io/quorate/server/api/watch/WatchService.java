@@ -192,10 +192,13 @@ public final class WatchService implements StreamMethod {
     @Override
     public void onMessage(byte[] message) throws InvalidProtocolBufferException {
       // The end of a range may be derived from its key.
-      long keysBytes = 2 * Heap.sizeOf(message.length);
-      // Without room, one request at a time passes, so that the other watches of the stream go on.
-      boolean hasRoom = waiting.tryReserve(REQUEST_BYTES + keysBytes);
-      long bytes = hasRoom ? REQUEST_BYTES + keysBytes : 0;
+      long bytes = REQUEST_BYTES + 2 * Heap.sizeOf(message.length);
+      // Without room, one frame at a time passes, so that the other watches of the stream go on.
+      // A frame may hold a thousand requests, so these count too, but they keep no keys.
+      boolean hasRoom = waiting.tryReserve(bytes);
+      if (!hasRoom) {
+        waiting.add(REQUEST_BYTES);
+      }
       boolean pauses = !hasRoom || waiting.bytes() >= WAITING_BYTES_MAX;
       if (pauses) {
         out.pauseRequests();
@@ -209,7 +212,7 @@ public final class WatchService implements StreamMethod {
       actor.tell(
           new WatchActor.Fence(
               () -> {
-                waiting.release(bytes);
+                waiting.release(hasRoom ? bytes : REQUEST_BYTES);
                 if (pauses) {
                   out.resumeRequests();
                 }
