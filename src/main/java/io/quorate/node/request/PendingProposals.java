@@ -245,11 +245,7 @@ public final class PendingProposals {
         failed(result.proposalId(), result.error());
       }
     }
-    for (int from = 0; from < responses.size(); from += TASK_WRITES_MAX) {
-      List<Runnable> part =
-          responses.subList(from, Math.min(from + TASK_WRITES_MAX, responses.size()));
-      executor.execute(() -> part.forEach(Runnable::run));
-    }
+    ResponseTasks.submit(responses, TASK_WRITES_MAX, executor, Runnable::run);
   }
 
   /** Completes proposal {@code id}, if it is pending here. */

@@ -166,15 +166,8 @@ public final class PendingReads {
   private void release(Batch batch) {
     List<Read> reads = batch.reads();
     waiting.addAndGet(-reads.size());
-    for (int from = 0; from < reads.size(); from += TASK_READS_MAX) {
-      List<Read> part = reads.subList(from, Math.min(from + TASK_READS_MAX, reads.size()));
-      executor.execute(
-          () -> {
-            for (Read read : part) {
-              read.completion().done(ReadConfirmed.CONFIRMED);
-            }
-          });
-    }
+    ResponseTasks.submit(
+        reads, TASK_READS_MAX, executor, read -> read.completion().done(ReadConfirmed.CONFIRMED));
   }
 
   /** Fails the reads whose time is over. */
