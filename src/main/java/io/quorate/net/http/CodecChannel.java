@@ -1,9 +1,7 @@
 package io.quorate.net.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
@@ -39,8 +37,6 @@ final class CodecChannel extends EmbeddedChannel {
   /** A larger buffer is sent as it is, a smaller one copied to the others. */
   private static final int COPIED_BYTES_MAX = 4 * 1024;
 
-  private static final ByteBufAllocator HEAP = new UnpooledByteBufAllocator(false, true);
-
   /** Gathers small buffers. */
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[8 * COPIED_BYTES_MAX]);
@@ -50,7 +46,7 @@ final class CodecChannel extends EmbeddedChannel {
   CodecChannel(Socket socket, ChannelHandler first) throws Exception {
     super(false, false, first);
     this.socket = socket;
-    config().setAllocator(HEAP);
+    config().setAllocator(CodecAllocator.INSTANCE);
     config().setWriteBufferWaterMark(new WriteBufferWaterMark(UNSENT_BYTES_LOW, UNSENT_BYTES_HIGH));
     register();
   }
