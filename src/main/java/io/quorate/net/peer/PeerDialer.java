@@ -235,6 +235,7 @@ final class PeerDialer {
                     attempt.ended.completeExceptionally(error);
                   }
                 }))
+        .withAttributes(PeerSockets.PRIORITY)
         .run(materializer);
     return attempt;
   }

@@ -15,12 +15,17 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /** The sockets of peer connections, with or without TLS. Each TLS connection gets a new engine. */
 final class PeerSockets {
+  /** Runs a connection before those of clients, whose load would otherwise cause elections. */
+  static final Attributes PRIORITY = ActorAttributes.dispatcher("quorate.peer-dispatcher");
+
   private static final int BACKLOG = 128;
 
   private final ActorSystem system;

@@ -140,7 +140,11 @@ public final class PeerTransport implements PeerNetwork {
     Sockets.Listener bound =
         sockets.listen(
             endpoint,
-            (host, bytes) -> bytes.join(acceptor.accept(host, endpoint.tls())).run(materializer));
+            (host, bytes) ->
+                bytes
+                    .join(acceptor.accept(host, endpoint.tls()))
+                    .withAttributes(PeerSockets.PRIORITY)
+                    .run(materializer));
     synchronized (this) {
       listeners.add(bound);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import scala.Function0;
@@ -46,6 +47,9 @@ import scala.concurrent.CanAwait;
  * all workers are busy, one takes such a task after every {@value #TASKS_BETWEEN_POLLS} other
  * tasks.
  *
+ * <p>Both counts suit short tasks. So that slow ones do not delay heartbeats, a worker that has
+ * been busy for a {@linkplain #SLICE_NANOS time slice} acts as if it had reached them.
+ *
  * <p>All methods are thread-safe.
  */
 public final class RelayPool extends AbstractExecutorService {
@@ -56,6 +60,8 @@ public final class RelayPool extends AbstractExecutorService {
 
   static final int TASKS_BETWEEN_POLLS = 64;
 
+  static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
   private static final ThreadLocal<Worker> CURRENT = new ThreadLocal<>();
 
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -65,6 +71,7 @@ public final class RelayPool extends AbstractExecutorService {
   private final AtomicInteger blocked = new AtomicInteger();
   private final int awakeMax;
   private final List<Worker> workers = new ArrayList<>();
+  private final LongSupplier nanoTime;
   private final Runnable onShutdown;
   private volatile boolean shutdown;
 
@@ -76,12 +83,15 @@ public final class RelayPool extends AbstractExecutorService {
    * @param spare how many there are in addition, to replace blocked workers and for urgent tasks;
    *     all together at most {@value #WORKERS_MAX}
    * @param threads creates their threads
+   * @param nanoTime measures time slices
    * @param onShutdown runs after {@link #shutdown} was called
    */
-  public RelayPool(int awakeMax, int spare, ThreadFactory threads, Runnable onShutdown) {
+  public RelayPool(
+      int awakeMax, int spare, ThreadFactory threads, LongSupplier nanoTime, Runnable onShutdown) {
     int count = awakeMax + spare;
     Check.that(awakeMax >= 1 && count <= WORKERS_MAX, "%d workers", count);
     this.awakeMax = awakeMax;
+    this.nanoTime = nanoTime;
     this.onShutdown = onShutdown;
     for (int i = 0; i < count; i++) {
       workers.add(new Worker(1L << i));
@@ -186,14 +196,16 @@ public final class RelayPool extends AbstractExecutorService {
   }
 
   private void executePoll(Runnable task) {
-    boolean ours = worker() != null;
+    Worker worker = worker();
     // The poller submits tasks until it has closed its sockets.
-    if (shutdown && !ours) {
+    if (shutdown && worker == null) {
       throw new RejectedExecutionException("the pool is shut down");
     }
     pollTasks.add(task);
-    if (!ours) {
+    if (worker == null) {
       wakeFor(pollTasks);
+    } else {
+      worker.beginSlice(); // its last poll has just ended
     }
   }
 
@@ -285,6 +297,7 @@ public final class RelayPool extends AbstractExecutorService {
     private boolean inLongTask;
     private int handoffs;
     private int tasks;
+    private long sliceStartNanos = nanoTime.getAsLong();
     private boolean wasUrgent;
 
     Worker(long bit) {
@@ -355,12 +368,23 @@ public final class RelayPool extends AbstractExecutorService {
           return;
         } else {
           sleep();
+          beginSlice();
         }
       }
     }
 
+    void beginSlice() {
+      sliceStartNanos = nanoTime.getAsLong();
+    }
+
     private @Nullable Runnable take() {
       Runnable submitted = runNext;
+      boolean isUrgentNext = submitted != null && runNextQueue == urgent;
+      if (!isUrgentNext && nanoTime.getAsLong() - sliceStartNanos >= SLICE_NANOS) {
+        beginSlice();
+        handoffs = RELAYS_MAX;
+        tasks = TASKS_BETWEEN_POLLS;
+      }
       if (submitted == null) {
         handoffs = 0;
         return waiting();
@@ -376,7 +400,7 @@ public final class RelayPool extends AbstractExecutorService {
           return waiting;
         }
       }
-      if (runNextQueue != urgent) {
+      if (!isUrgentNext) {
         Runnable first = pollUrgentFairly();
         if (first != null) {
           return first;

@@ -64,6 +64,7 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
             workers + settings.getInt("pollers"),
             settings.getInt("spare"),
             threads,
+            System::nanoTime,
             () -> POOLS.remove(key));
     POOLS.put(key, pool);
     return pool;

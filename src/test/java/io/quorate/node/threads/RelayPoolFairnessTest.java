@@ -300,6 +300,38 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
   }
 
   @Test
+  void aSlowTaskIsFollowedByAPollAndByThoseThatWait() {
+    RelayPool pool = pool(1);
+    ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    pool.execute(
+        () -> {
+          pool.execute(() -> done.complete(order.add("next")));
+          pool.execute(() -> order.add("waiting"));
+          pool.poller().execute(() -> order.add("poll"));
+          clock.addAndGet(RelayPool.SLICE_NANOS);
+        });
+    get(done);
+    assertThat(order).containsExactly("poll", "waiting", "next");
+  }
+
+  @Test
+  void waitingForSocketsDoesNotUseUpTheSlice() {
+    RelayPool pool = pool(1);
+    ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    pool.poller()
+        .execute(
+            () -> {
+              clock.addAndGet(RelayPool.SLICE_NANOS);
+              pool.execute(() -> order.add("read"));
+              pool.poller().execute(() -> done.complete(order.add("poll")));
+            });
+    get(done);
+    assertThat(order).containsExactly("read", "poll");
+  }
+
+  @Test
   void endlessChainAllowsPolls() {
     RelayPool pool = pool(2);
     CompletableFuture<Integer> polled = new CompletableFuture<>();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import scala.concurrent.package$;
@@ -15,6 +16,7 @@ import scala.concurrent.package$;
 /** Pools for tests of {@link RelayPool}, which end with the test. */
 abstract class RelayPoolFixture {
   private final List<RelayPool> pools = new ArrayList<>();
+  final AtomicLong clock = new AtomicLong();
   final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
   RelayPool pool(int workers) {
@@ -36,6 +38,7 @@ abstract class RelayPoolFixture {
               threads.add(thread);
               return thread;
             },
+            clock::get,
             () -> {});
     pools.add(pool);
     return pool;

@@ -46,6 +46,7 @@ class RelayPoolInterleavingTest {
           workers.add(thread);
           return thread;
         },
+        () -> 0,
         () -> {});
   }
 
