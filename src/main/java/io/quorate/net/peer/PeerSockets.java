@@ -23,7 +23,7 @@ import org.apache.pekko.util.ByteString;
 
 /** The sockets of peer connections, with or without TLS. Each TLS connection gets a new engine. */
 final class PeerSockets {
-  /** Runs a connection before those of clients, whose load would otherwise cause elections. */
+  /** Lets a connection overtake those of clients, whose load would otherwise cause elections. */
   static final Attributes PRIORITY = ActorAttributes.dispatcher("quorate.peer-dispatcher");
 
   private static final int BACKLOG = 128;

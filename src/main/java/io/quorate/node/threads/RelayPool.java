@@ -67,6 +67,7 @@ public final class RelayPool extends AbstractExecutorService {
   private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> urgent = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> pollTasks = new ConcurrentLinkedQueue<>();
+  private final TimelyTasks timely = new TimelyTasks();
   private final AtomicLong sleeping = new AtomicLong();
   private final AtomicInteger blocked = new AtomicInteger();
   private final int awakeMax;
@@ -168,6 +169,14 @@ public final class RelayPool extends AbstractExecutorService {
    */
   public ExecutorService urgent() {
     return new View(task -> execute(task, urgent));
+  }
+
+  /**
+   * An executor whose tasks run in this pool, and become urgent once they have waited for a time
+   * slice. It shuts down with the pool.
+   */
+  public ExecutorService timely() {
+    return new View(task -> execute(timely.track(task, nanoTime.getAsLong() + SLICE_NANOS)));
   }
 
   /**
@@ -378,9 +387,11 @@ public final class RelayPool extends AbstractExecutorService {
     }
 
     private @Nullable Runnable take() {
+      long now = nanoTime.getAsLong();
+      timely.promoteOverdue(now, urgent);
       Runnable submitted = runNext;
       boolean isUrgentNext = submitted != null && runNextQueue == urgent;
-      if (!isUrgentNext && nanoTime.getAsLong() - sliceStartNanos >= SLICE_NANOS) {
+      if (!isUrgentNext && now - sliceStartNanos >= SLICE_NANOS) {
         beginSlice();
         handoffs = RELAYS_MAX;
         tasks = TASKS_BETWEEN_POLLS;

@@ -19,7 +19,8 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
  *
  * <p>With {@code relay-pool.of} the dispatcher runs its tasks in the pool of another dispatcher,
  * which must be in use already. {@code as} says whether they are tasks of its {@linkplain
- * RelayPool#poller poller} or {@linkplain RelayPool#urgent urgent} ones.
+ * RelayPool#poller poller}, {@linkplain RelayPool#timely timely} or {@linkplain RelayPool#urgent
+ * urgent} ones.
  */
 public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
   /** The pools by actor system and dispatcher. */
@@ -79,6 +80,7 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
     return switch (as) {
       case "poller" -> pool.poller();
       case "urgent" -> pool.urgent();
+      case "timely" -> pool.timely();
       default -> throw new IllegalArgumentException("relay-pool.as is " + as);
     };
   }

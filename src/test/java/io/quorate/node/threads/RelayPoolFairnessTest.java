@@ -316,6 +316,23 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
   }
 
   @Test
+  void aTimelyTaskWaitsForItsTurnUntilItIsLateAndRunsOnce() {
+    RelayPool pool = pool(1);
+    ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    pool.execute(
+        () -> {
+          pool.execute(() -> order.add("first"));
+          pool.execute(() -> clock.addAndGet(RelayPool.SLICE_NANOS));
+          pool.execute(() -> order.add("overtaken"));
+          pool.timely().execute(() -> order.add("timely"));
+          pool.execute(() -> done.complete(true));
+        });
+    get(done);
+    assertThat(order).containsExactly("first", "timely", "overtaken");
+  }
+
+  @Test
   void waitingForSocketsDoesNotUseUpTheSlice() {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
