@@ -3,6 +3,9 @@ package io.quorate.client.wire;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ConnectionState.Status;
 import io.quorate.client.wire.RpcMethod.Idempotency;
+import io.quorate.client.wire.eligibility.Eligibility.State;
+import io.quorate.client.wire.eligibility.KnownStore;
+import io.quorate.client.wire.eligibility.ReplacementDetector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,6 +39,9 @@ final class LoadBalancer {
 
   /** Long enough for a member that is alive to be redialled and to respond to a probe. */
   private static final long SILENCE_MILLIS_MAX = 4_000;
+
+  /** The interval at which the ready members are asked for the member list. */
+  private static final long MEMBER_SYNC_MILLIS = 30_000;
 
   private static final Subchannel[] NONE = {};
 
@@ -105,19 +111,32 @@ final class LoadBalancer {
     this.threads = threads;
     this.dialer = dialer;
     this.watchSilenceMillis =
-        Math.max(Subchannel.PROBE_MILLIS_MAX, settings.timeouts().attempt().toMillis() / 2);
+        Math.max(Prober.PROBE_MILLIS_MAX, settings.timeouts().attempt().toMillis() / 2);
     this.syncsMembers = settings.routing() == ChannelSettings.Routing.MEMBER_LIST;
   }
 
   /** Starts to connect. */
   void open() {
     execute(() -> configuredEndpoints.forEach(this::connect));
+    execute(this::scheduleMemberSync);
   }
 
   /** Takes the configured endpoints from DNS. */
   void discover(ChannelSettings.SrvQuery query) {
     lastFailures = "the SRV records of " + query.domain() + " are being looked up";
     execute(new SrvResolver(query, dialer, this)::run);
+  }
+
+  /** Otherwise a client whose calls all succeed would not learn of new members. */
+  private void scheduleMemberSync() {
+    if (syncsMembers && !isClosed) {
+      schedule(
+          MEMBER_SYNC_MILLIS,
+          () -> {
+            List.copyOf(subchannels.values()).forEach(Subchannel::probe);
+            scheduleMemberSync();
+          });
+    }
   }
 
   /** Replaces the configured endpoints. Advertised ones stay if the new ones allow them. */
@@ -173,12 +192,12 @@ final class LoadBalancer {
     return watchSilenceMillis;
   }
 
-  /** Whether read replicas get calls, because no endpoint leads to a voter. */
-  boolean hasOnlyReplicas() {
-    return select(Subchannel::mayBeVoter).length == 0;
+  /** Whether another subchannel leads to a voter, or may be about to. */
+  boolean mayHaveVoterBeside(Subchannel subchannel) {
+    return select(each -> each != subchannel && each.eligibility().mayBeVoter()).length > 0;
   }
 
-  /** {@link #hasOnlyReplicas} as of the last change. Thread-safe. */
+  /** Whether no endpoint led to a voter, as of the last change. Thread-safe. */
   boolean hadOnlyReplicas() {
     return hadOnlyReplicas;
   }
@@ -281,11 +300,11 @@ final class LoadBalancer {
 
   /** The state of a subchannel has changed. */
   void onStateChanged() {
-    hadOnlyReplicas = hasOnlyReplicas();
+    hadOnlyReplicas = select(each -> each.eligibility().mayBeVoter()).length == 0;
     ready = select(Subchannel::isReady);
-    members = select(Subchannel::isMember);
+    members = select(each -> each.eligibility().isMember());
     connected = select(Subchannel::isConnected);
-    awaitingLogin = select(each -> each.awaitsLogin() && each.isPlausible());
+    awaitingLogin = select(each -> each.is(State.AWAITING_LOGIN) && each.isConnected());
     boolean hadWitnesses = !witnesses.isEmpty();
     witnesses = List.of(select(Subchannel::isWitness));
     if (hadWitnesses == witnesses.isEmpty()) {
@@ -298,7 +317,8 @@ final class LoadBalancer {
       states.update(Status.READY, String.join(", ", names));
     } else if (!subchannels.isEmpty()) {
       lastFailures = describe();
-      boolean hasFailed = select(Subchannel::hasFailed).length == subchannels.size();
+      boolean hasFailed =
+          select(each -> each.eligibility().hasFailed()).length == subchannels.size();
       states.update(hasFailed ? Status.UNAVAILABLE : Status.CONNECTING, lastFailures);
     }
     detectReplacement();
@@ -330,7 +350,7 @@ final class LoadBalancer {
     } else if (members.length > 0) {
       return ReplacementDetector.OwnState.CONNECTED;
     }
-    return subchannels.values().stream().allMatch(each -> each.foreignMember().isPresent())
+    return subchannels.values().stream().allMatch(each -> each.is(State.FOREIGN))
         ? ReplacementDetector.OwnState.ABSENT
         : ReplacementDetector.OwnState.SILENT;
   }
@@ -339,7 +359,7 @@ final class LoadBalancer {
     List<ReplacementDetector.ForeignMember> foreignMembers = new ArrayList<>();
     for (Subchannel subchannel : subchannels.values()) {
       if (configuredEndpoints.contains(subchannel.endpoint())) {
-        subchannel.foreignMember().ifPresent(foreignMembers::add);
+        subchannel.eligibility().foreignMember().ifPresent(foreignMembers::add);
       }
     }
     ReplacementDetector.View view =
@@ -385,7 +405,7 @@ final class LoadBalancer {
     List.copyOf(listeners).forEach(listener -> listener.onStoreReplaced(why));
     former.forEach(Subchannel::close);
     if (rejoins) {
-      open();
+      configuredEndpoints.forEach(this::connect);
       return;
     }
     String text = "the store was replaced: " + why;
@@ -398,7 +418,8 @@ final class LoadBalancer {
   private String describe() {
     List<String> all = new ArrayList<>();
     subchannels.forEach(
-        (endpoint, subchannel) -> all.add(endpoint + ": " + subchannel.lastFailure()));
+        (endpoint, subchannel) ->
+            all.add(endpoint + ": " + subchannel.eligibility().lastFailure()));
     return String.join("; ", all);
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import com.google.protobuf.MessageLite;
+import io.quorate.client.wire.eligibility.Eligibility.Verdict;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
@@ -8,6 +9,7 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -32,10 +34,41 @@ final class StoreCheck {
   private final Consumer<Verdict> onVerdict;
   private final long lease;
 
-  enum Verdict {
-    SAME,
-    OTHER,
-    UNKNOWN
+  /** Runs the checks of one candidate: one at a time, with back-off after an inconclusive one. */
+  static final class Pacer {
+    private static final Backoff BACKOFF = new Backoff(500, 30_000);
+
+    private final LoadBalancer balancer;
+    private boolean isChecking;
+    private int failedChecks;
+    private long nextCheckNanos;
+
+    Pacer(LoadBalancer balancer) {
+      this.balancer = balancer;
+      this.nextCheckNanos = balancer.nanoTime();
+    }
+
+    void skipBackoff() {
+      nextCheckNanos = balancer.nanoTime();
+    }
+
+    /** {@code onConclusion} never gets {@code UNKNOWN}. */
+    void startIfDue(Route witness, Route candidate, Consumer<Verdict> onConclusion) {
+      if (!isChecking && balancer.nanoTime() - nextCheckNanos >= 0) {
+        isChecking = true;
+        new StoreCheck(balancer, witness, candidate, verdict -> end(verdict, onConclusion)).start();
+      }
+    }
+
+    private void end(Verdict verdict, Consumer<Verdict> onConclusion) {
+      isChecking = false;
+      if (verdict == Verdict.UNKNOWN) {
+        long millis = BACKOFF.delayMillis(++failedChecks, balancer.random());
+        nextCheckNanos = balancer.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+      } else {
+        onConclusion.accept(verdict);
+      }
+    }
   }
 
   /**
@@ -78,7 +111,8 @@ final class StoreCheck {
     }
   }
 
-  StoreCheck(LoadBalancer balancer, Route witness, Route candidate, Consumer<Verdict> onVerdict) {
+  private StoreCheck(
+      LoadBalancer balancer, Route witness, Route candidate, Consumer<Verdict> onVerdict) {
     this.balancer = balancer;
     this.witness = witness;
     this.candidate = candidate;
@@ -103,7 +137,7 @@ final class StoreCheck {
     return balancer.syncsMembers() && !isEvident;
   }
 
-  void start() {
+  private void start() {
     ask(
         witness,
         RpcMethods.LEASE_GRANT,

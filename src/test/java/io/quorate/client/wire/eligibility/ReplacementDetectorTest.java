@@ -1,11 +1,11 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.eligibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.wire.ReplacementDetector.ForeignMember;
-import io.quorate.client.wire.ReplacementDetector.OwnState;
-import io.quorate.client.wire.ReplacementDetector.Replacement;
-import io.quorate.client.wire.ReplacementDetector.View;
+import io.quorate.client.wire.eligibility.ReplacementDetector.ForeignMember;
+import io.quorate.client.wire.eligibility.ReplacementDetector.OwnState;
+import io.quorate.client.wire.eligibility.ReplacementDetector.Replacement;
+import io.quorate.client.wire.eligibility.ReplacementDetector.View;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

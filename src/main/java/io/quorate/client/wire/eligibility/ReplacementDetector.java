@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.eligibility;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +18,7 @@ import java.util.Set;
  * cluster, it also needs that majority, and no member of the client's cluster may be left, so that
  * an outage does not turn a stray member into the store.
  */
-final class ReplacementDetector {
+public final class ReplacementDetector {
   /** The most clusters that are remembered as coexisting. */
   private static final int COEXISTING_CLUSTERS_MAX = 64;
 
@@ -29,10 +29,10 @@ final class ReplacementDetector {
    *
    * @param hasCoexisted whether it was there, unidentified, while the client's cluster was ready
    */
-  record ForeignMember(long clusterId, long memberId, boolean hasCoexisted) {}
+  public record ForeignMember(long clusterId, long memberId, boolean hasCoexisted) {}
 
   /** The state of the client's own cluster. */
-  enum OwnState {
+  public enum OwnState {
     /** A member is ready. */
     READY,
     /** A member is connected, but not ready. */
@@ -49,16 +49,16 @@ final class ReplacementDetector {
    * @param foreignMembers one for each configured endpoint with a member of another cluster
    * @param configured the number of configured endpoints
    */
-  record View(List<ForeignMember> foreignMembers, int configured, OwnState ownState) {}
+  public record View(List<ForeignMember> foreignMembers, int configured, OwnState ownState) {}
 
   /**
    * The cluster to join.
    *
    * @param isCertain whether to join it at once; otherwise only if the view lasts
    */
-  record Replacement(long clusterId, boolean isCertain) {}
+  public record Replacement(long clusterId, boolean isCertain) {}
 
-  Optional<Replacement> decide(View view) {
+  public Optional<Replacement> decide(View view) {
     Map<Long, List<ForeignMember>> byCluster = new LinkedHashMap<>();
     for (ForeignMember member : view.foreignMembers()) {
       byCluster.computeIfAbsent(member.clusterId(), id -> new ArrayList<>()).add(member);

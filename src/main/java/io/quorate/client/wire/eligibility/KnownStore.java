@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.eligibility;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.proto.etcd.DeleteRangeResponse;
@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * What a client knows about its store: the cluster ID, and the highest revision in any response. A
  * restore or a wipe may keep the cluster ID, but then it usually lowers the revision. Thread-safe.
  */
-final class KnownStore {
+public final class KnownStore {
   private final AtomicLong revision = new AtomicLong();
   private volatile long clusterId;
   private volatile boolean isReachedDirectly;
@@ -22,16 +22,16 @@ final class KnownStore {
   /**
    * With a {@code clusterId} of 0, the store is that of the first member that identifies itself.
    */
-  KnownStore(long clusterId) {
+  public KnownStore(long clusterId) {
     this.clusterId = clusterId;
   }
 
-  long clusterId() {
+  public long clusterId() {
     return clusterId;
   }
 
   /** Whether {@code id} is the cluster of the store. Called on the first I/O thread. */
-  boolean accepts(long id) {
+  public boolean accepts(long id) {
     if (clusterId == 0) {
       clusterId = id;
     }
@@ -39,21 +39,21 @@ final class KnownStore {
   }
 
   /** Whether a member of the store has been reached at a URL that it advertises. */
-  boolean isReachedDirectly() {
+  public boolean isReachedDirectly() {
     return isReachedDirectly;
   }
 
-  void onReachedDirectly() {
+  public void onReachedDirectly() {
     isReachedDirectly = true;
   }
 
   /** The store has reached at least this revision; 0 before the first response. */
-  long revision() {
+  public long revision() {
     return revision.get();
   }
 
   /** Records the revision of a response that a program may rely on. */
-  void observe(MessageLite response) {
+  public void observe(MessageLite response) {
     long seen = revisionOf(response);
     if (seen > revision.get()) {
       revision.accumulateAndGet(seen, Math::max);
