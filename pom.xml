@@ -19,7 +19,7 @@
 
   <properties>
     <!-- The version of etcd whose API Quorate implements. bin/build.sh reads both versions here. -->
-    <etcd.version>3.7.3</etcd.version>
+    <etcd.version>3.7.4</etcd.version>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The feature gates of etcd 3.7.3. Quorate has no use for them: what they enable is always on, such
+ * The feature gates of etcd 3.7.4. Quorate has no use for them: what they enable is always on, such
  * as the checks for corruption, or concerns a part that Quorate does not have. So they are only
  * checked.
  */

@@ -58,7 +58,7 @@ class LauncherTest extends LauncherTree {
         .endsWith("io.quorate.server.Main\n--name\nx\n");
     Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
     assertThat(run(env, tools.resolve("etcd").toString(), "--version").out())
-        .startsWith("etcd Version: 3.7.3\n");
+        .startsWith("etcd Version: 3.7.4\n");
   }
 
   @Test

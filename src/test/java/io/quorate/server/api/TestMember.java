@@ -64,7 +64,7 @@ public final class TestMember implements AutoCloseable {
                 node,
                 new EtcdServices.Logins(tokens, TestLogins.passwords(), false),
                 new HealthService(),
-                "3.7.3",
+                "3.7.4",
                 128,
                 1 << 20,
                 GrpcLimits.defaults(),
