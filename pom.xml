@@ -64,14 +64,16 @@
     <formatter.version>1.28.0</formatter.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <argLine/>
-
     <!-- Where the client's artifact keeps the libraries that it brings. -->
     <client.shaded>io.quorate.client.shaded</client.shaded>
 
     <!-- Where everything is built; bin/quorate builds aside and moves the result. -->
     <build.folder>${project.basedir}/target</build.folder>
     <dist>${build.folder}/dist</dist>
+    <protoc.output>${build.folder}/protoc</protoc.output>
+    <protoc.descriptors>${build.folder}/descriptors.pb</protoc.descriptors>
+    <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
+
     <!-- The JUnit tags of the suites, which mvn verify leaves out. SuitesTest checks their use. -->
     <test.suites>artifacts | chaos | clients | console | etcd | java-client | kubernetes | load | member | seeded | simulation | soak | takeover | tools</test.suites>
     <test.groups/>
@@ -94,10 +96,11 @@
     <archive.skip>true</archive.skip>
     <!-- Packing quorate-test takes half a minute, so only builds that need it do that. -->
     <test.artifact.phase>install</test.artifact.phase>
+    <!-- -DskipTests does not compile the tests either. -->
     <skipTests>false</skipTests>
-    <protoc.output>${build.folder}/protoc</protoc.output>
-    <protoc.descriptors>${build.folder}/descriptors.pb</protoc.descriptors>
-    <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
+    <maven.test.skip>${skipTests}</maven.test.skip>
+    <!-- More flags for the JVMs of the tests, from a suite or an agent. -->
+    <argLine/>
   </properties>
 
   <dependencyManagement>
@@ -611,7 +614,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.14.1</version>
         <configuration>
-          <release>17</release>
           <parameters>true</parameters>
           <testExcludes>
             <testExclude>${test.uncompiled}</testExclude>
@@ -924,13 +926,11 @@
         <configuration>
           <argLine>@{argLine} ${test.flags} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
           <failIfNoTests>true</failIfNoTests>
-          <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
           <!-- The default is the order of the file system, which differs between machines. -->
           <runOrder>alphabetical</runOrder>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <skipTests>${skipTests}</skipTests>
         </configuration>
       </plugin>
       <!-- Tests that start the server as a process need what package has built. -->
@@ -943,13 +943,11 @@
           <environmentVariables>
             <QUORATE_JAVA_OPTS>${test.member.flags}</QUORATE_JAVA_OPTS>
           </environmentVariables>
-          <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.process.forks}</forkCount>
           <summaryFile>${test.summary}</summaryFile>
           <runOrder>alphabetical</runOrder>
           <groups>${test.groups}</groups>
           <excludedGroups>${test.excluded.groups}</excludedGroups>
-          <skipTests>${skipTests}</skipTests>
         </configuration>
         <executions>
           <!-- Without the phases, every build would download the plugin to look them up. -->
@@ -989,6 +987,7 @@
     </plugins>
   </build>
 
+  <!-- CONTRIBUTING.md has a table of these. -->
   <profiles>
     <!-- What the integrations compile against. They load only in applications that have it. -->
     <profile>
@@ -1165,9 +1164,6 @@
                 </goals>
                 <configuration>
                   <rules>
-                    <requireJavaVersion>
-                      <version>[17,)</version>
-                    </requireJavaVersion>
                     <banDuplicatePomDependencyVersions/>
                     <!-- Maven takes the nearest version and Gradle the highest. This makes them agree. -->
                     <requireUpperBoundDeps/>
@@ -1177,7 +1173,6 @@
                         <exclude>com.google.errorprone:error_prone_annotations</exclude>
                         <exclude>com.google.protobuf:protobuf-java</exclude>
                         <exclude>com.typesafe:config</exclude>
-                        <exclude>org.lmdbjava:lmdbjava</exclude>
                         <exclude>org.scala-lang:scala-library</exclude>
                         <exclude>org.slf4j:slf4j-api</exclude>
                       </excludes>
@@ -1264,19 +1259,6 @@
       </activation>
       <properties>
         <formatter.version>1.30.0</formatter.version>
-      </properties>
-    </profile>
-    <!-- -DskipTests does not compile the tests either. -->
-    <profile>
-      <id>no-tests</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <maven.test.skip>true</maven.test.skip>
       </properties>
     </profile>
     <!-- mvn -DskipTests -Ddist.only, which bin/quorate runs: builds only what its commands need.

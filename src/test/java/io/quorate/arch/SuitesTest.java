@@ -142,7 +142,22 @@ class SuitesTest {
     List<String> parts = find(".ci/run", "^full_(\\S+)\\(");
     assertThat(find(".ci/run", "^full_(\\S+)\\(.* suite ")).hasSameElementsAs(suites);
     assertThat(find(".github/workflows/ci.yml", "^ +- ([a-z-]+)$")).hasSameElementsAs(parts);
-    assertThat(find("CONTRIBUTING.md", "^\\| `([a-z-]+)` \\|")).containsAll(parts);
+    assertThat(rowsOfTheGuide("Suites")).hasSameElementsAs(parts);
+  }
+
+  @Test
+  void theGuideHasEachProfile() throws IOException {
+    assertThat(rowsOfTheGuide("Profiles")).isEqualTo(find("pom.xml", "<profile>\\s*<id>(.*)<"));
+  }
+
+  /** Returns the names in the first column of the tables under a heading. */
+  private static List<String> rowsOfTheGuide(String heading) throws IOException {
+    String section = find("CONTRIBUTING.md", "(?s)^### " + heading + "$(.*?)^#").get(0);
+    return section
+        .lines()
+        .filter(row -> row.startsWith("| `"))
+        .map(row -> row.split("`")[1])
+        .toList();
   }
 
   /** Returns the first group of each match in a file. */
