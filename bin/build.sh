@@ -48,9 +48,7 @@ print_version() {
 
 is_built() {
   [ -f "$dist/quorate.jar" ] || return 1
-  [ -f "$dist/version.txt" ] || return 0
-  # Earlier builds of this version split the jar, and have other main classes.
-  [ ! -f "$dist/quorate-ctl.jar" ] && [ "$(print_built_version)" = "$(print_version)" ]
+  [ ! -f "$dist/version.txt" ] || [ "$(print_built_version)" = "$(print_version)" ]
 }
 
 # --- Compiling -----------------------------------------------------------------------------------

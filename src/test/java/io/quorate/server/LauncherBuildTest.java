@@ -155,13 +155,12 @@ class LauncherBuildTest extends LauncherTree {
     assertThat(files("target/dist")).containsExactly("quorate.jar");
   }
 
-  @ParameterizedTest
-  @CsvSource({"quorate-ctl.jar", "version.txt"})
-  void onlyAJarOfAnotherVersionIsBuiltAgain(String outdated) throws Exception {
+  @Test
+  void onlyAJarOfAnotherVersionIsBuiltAgain() throws Exception {
     makeJar();
     Files.writeString(home.resolve("target/dist/version.txt"), Version.text());
     assertThat(run(env, launcher.toString(), "ctl").err()).isEmpty();
-    Path file = Files.writeString(home.resolve("target/dist").resolve(outdated), "1\n");
+    Path file = Files.writeString(home.resolve("target/dist/version.txt"), "1\n");
     assertThat(run(env, launcher.toString(), "ctl").err()).contains("building");
     assertThat(file).doesNotExist();
     awaitArchives();
