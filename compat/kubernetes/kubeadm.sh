@@ -16,6 +16,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/node.sh"
 
 home=$(realpath "$node_sources/../..")
+manual=$home/compat/kubernetes/manual/kubeadm
 kubernetes_repository=registry.example/k8s
 request_seconds_max=10
 writes_min=5
@@ -24,15 +25,6 @@ pause_seconds_min=5
 lenient=--ignore-preflight-errors=SystemVerification,FileContent--proc-sys-net-ipv4-ip_forward
 lenient+=,FileExisting-iptables,CoreDNSUnsupportedPlugins,CoreDNSMigration,CreateJob
 declare -A first_process
-
-example() { # prints the manual's block of code that contains $1
-  awk -v text="$1" '
-    /^ *```/ { if (inside && index(block, text)) { printf "%s", block; found++ }
-               inside = !inside; block = ""; next }
-    { block = block $0 "\n" }
-    END { exit found != 1 }' "$home/docs/operate/kubeadm.md" \
-    || fail "the manual has not exactly one example with $1"
-}
 
 # --- Inside a node -------------------------------------------------------------------------------
 
@@ -86,9 +78,9 @@ on() {
     env HOME="$NODE" KUBECONFIG=/etc/kubernetes/admin.conf "${@:2}"
 }
 
-follow() { # on node $1, the manual's commands that contain $2, with the variables $3...
+follow() { # on node $1, the manual's step $2, with the variables $3...
   local commands
-  commands=$(example "$2") && on "$1" env "node=node$1" "${@:3}" sh -euc "$commands"
+  commands=$(cat "$manual/$2.sh") && on "$1" env "node=node$1" "${@:3}" sh -euc "$commands"
 }
 
 boot() {
@@ -142,7 +134,7 @@ cluster_prepare() {
   for name in kubeadm curl jq pgrep; do command -v $name > /dev/null || fail "$name is missing"; done
   [ -f "$home/target/image/etcd.tar" ] || fail "run k8s/image/build first"
   quorate_version=$("$home/bin/quorate" --version | sed -n 's/^Quorate Version: //p')
-  quorate_image=$(example 'skopeo copy' | sed -n "s/^image=\(.*\)X.Y.Z/\1$quorate_version/p")
+  quorate_image=$(sed -n "s/^image=\(.*\)X.Y.Z/\1$quorate_version/p" "$manual/push-image.sh")
   kubernetes_version=$(kubeadm version -o short)
   KUBECONFIG=$NODE/node1/etc/kubernetes/admin.conf
   mount -t tmpfs tmpfs /run

@@ -1,0 +1,2 @@
+[ -n "$saved" ] && diff <(echo "$saved") <(revision) &&
+  helm uninstall $release --keep-history

@@ -1,0 +1,1 @@
+sed -i "s|image: .*|image: $image|" /etc/kubernetes/manifests/etcd.yaml

@@ -1,0 +1,1 @@
+mv /etc/kubernetes/manifests/kube-apiserver.yaml /etc/kubernetes/
