@@ -63,8 +63,7 @@ need_release() {
   [ "$(git rev-parse --is-shallow-repository 2> /dev/null)" = false ] \
     || die "needs the Git history, or the bin/quorate of the last release in QUORATE_OLD"
   local commit
-  # shellcheck disable=SC2016 # the backticks are Markdown
-  commit=$(sed -nE 's/^\| [0-9.]+ \| `([0-9a-f]+)` .*/\1/p' docs/internals/release.md | sed 1q)
+  read -r _ commit < .ci/last-release
   install_with last-release sh -ec "mkdir target/last-release
     git archive $commit | tar -x -C target/last-release
     cd target/last-release

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,7 @@ class ReleaseTest extends LauncherTree {
     script(tools.resolve("jq"), "#!/bin/sh\n");
     script(tools.resolve("mvn"), "#!/bin/sh\nLC_ALL=C\necho BUILD FAILURE in *\nexit 1\n");
     Files.writeString(home.resolve(".gitignore"), "target/\nignored\n");
-    Files.writeString(home.resolve("CHANGELOG.md"), "## 1.2.3 (unreleased)\n\n## 1.2.2\n");
+    Files.writeString(home.resolve(".ci/last-release"), "1.2.2 0123abcd\n");
     writePom("1.2.3");
     shell("git init -q && " + COMMIT);
   }
@@ -107,13 +108,29 @@ class ReleaseTest extends LauncherTree {
   }
 
   @Test
-  void refusesVersionThatIsReleasedOrHasNoChanges() throws Exception {
-    writePom("1.2.2");
+  void buildsOnlyAVersionAfterTheLastRelease() throws Exception {
+    for (String version : List.of("1.2.2", "1.1.9")) {
+      writePom(version);
+      shell(COMMIT);
+      assertRefused(path(tools), version + " is not newer than the release 1.2.2");
+    }
+    writePom("1.2.10");
     shell(COMMIT);
-    assertRefused(path(tools), "CHANGELOG.md has 1.2.2 as released");
-    writePom("1.2.4");
-    shell(COMMIT);
-    assertRefused(path(tools), "CHANGELOG.md has no section \"1.2.4 (unreleased)\"");
+    assertThat(release(path(tools)).err()).contains("building the chart");
+  }
+
+  @Test
+  void scriptsKnowTheFirstRowOfTheTableOfReleases() throws IOException {
+    MatchResult last = releases().findFirst().orElseThrow();
+    assertThat(Files.readString(Path.of(".ci/last-release")))
+        .isEqualTo(last.group(1) + " " + last.group(2) + "\n");
+  }
+
+  /** The version, commit and date of each release. */
+  private static Stream<MatchResult> releases() throws IOException {
+    return Pattern.compile("(?m)^\\| (\\S+) \\| `(\\p{XDigit}{8})` \\| (\\S+) \\|$")
+        .matcher(Files.readString(Path.of("docs/internals/release.md")))
+        .results();
   }
 
   @Test
@@ -126,11 +143,7 @@ class ReleaseTest extends LauncherTree {
   @Test
   void changelogHasTheNextVersionAndThenTheTableOfReleases() throws IOException {
     Stream<String> next = Stream.of(Version.QUORATE.replace("-SNAPSHOT", "") + " (unreleased)");
-    Stream<String> released =
-        Pattern.compile("(?m)^\\| (\\S+) \\| `\\p{XDigit}{8}` \\| (\\S+) \\|$")
-            .matcher(Files.readString(Path.of("docs/internals/release.md")))
-            .results()
-            .map(row -> row.group(1) + " (" + row.group(2) + ")");
+    Stream<String> released = releases().map(row -> row.group(1) + " (" + row.group(3) + ")");
     assertThat(Files.readAllLines(Path.of("CHANGELOG.md")))
         .filteredOn(line -> line.startsWith("## "))
         .containsExactlyElementsOf(Stream.concat(next, released).map("## "::concat).toList())
@@ -199,7 +212,7 @@ class ReleaseTest extends LauncherTree {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).contains("stopped while building the archive", "target/release.log");
     assertThat(home.resolve("target/release.log"))
-        .hasContent("BUILD FAILURE in CHANGELOG.md bin conf k8s pom.xml");
+        .hasContent("BUILD FAILURE in bin conf k8s pom.xml");
     assertThat(written()).isEmpty();
   }
 
