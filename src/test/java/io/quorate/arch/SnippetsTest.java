@@ -72,12 +72,11 @@ class SnippetsTest {
     return plain.toString();
   }
 
+  /** Without the README, whose program {@link ReadmeIT} compiles and runs. */
   private static List<Path> pages() throws IOException {
-    List<Path> pages = new ArrayList<>(List.of(Path.of("README.md")));
     try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
-      docs.filter(page -> page.toString().endsWith(".md")).sorted().forEach(pages::add);
+      return docs.filter(page -> page.toString().endsWith(".md")).sorted().toList();
     }
-    return pages;
   }
 
   private static List<String> texts(Path folder, String ending) throws IOException {
