@@ -4,11 +4,15 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.quorate.client.blocking.BlockingClient.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.base.WaitLimit;
+import io.quorate.chaos.ChaosMain;
+import io.quorate.client.Auth;
 import io.quorate.client.Client;
 import io.quorate.client.Put;
-import io.quorate.client.blocking.BlockingClient;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -19,7 +23,8 @@ import java.util.Random;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +34,13 @@ import org.junit.jupiter.api.io.TempDir;
 class ScreenshotsIT {
   private static final String FOLDER = System.getProperty("console.screenshots", "");
 
-  /** How long the plots fill before and after the change of the leader. */
-  private static final Duration PLOTTED = Duration.ofSeconds(35);
+  /** How long the plots fill. */
+  private static final Duration PLOTTED = Duration.ofSeconds(70);
+
+  /** Opening the overview starts a checkup, whose logins take processor time from the calls. */
+  private static final Duration SETTLED = Duration.ofSeconds(12);
+
+  private static final String PASSWORD = "sesame";
 
   private static final String CONFIG =
       """
@@ -53,18 +63,43 @@ class ScreenshotsIT {
 
   private final Random random = new Random(1);
 
-  @Test
-  void writesThePicturesOfTheManual(@TempDir Path folder) throws IOException {
+  @BeforeEach
+  void needsAFolder() {
     assumeTrue(!FOLDER.isEmpty(), "console.screenshots is not set");
-    List<String> flags = List.of("--metrics=extensive");
+  }
+
+  @Test
+  void writesThePictureOfAChaosReport(@TempDir Path folder) {
+    Path run = folder.resolve("run");
+    try (Chromium chromium = Chromium.start()) {
+      String program = "--program=" + ShellWords.join(Servers.underTest());
+      String faults = "--faults=kill-leader,pause-leader,one-way,two-way";
+      int status =
+          ChaosMain.execute("run", program, faults, "--rate=100", "--seed=4711", "--out=" + run);
+      Assertions.assertThat(status).isEqualTo(ChaosMain.HELD);
+      Page page = chromium.browser().newPage();
+      page.navigate(run.resolve("report.html").toUri().toString());
+      Path file = Path.of(FOLDER, "chaos-report.png");
+      Locator figure = page.locator("#timeline figure");
+      figure.evaluate("figure => figure.style.padding = '16px'");
+      figure.screenshot(new Locator.ScreenshotOptions().setPath(file));
+    }
+  }
+
+  @Test
+  void writesThePicturesOfTheConsole(@TempDir Path folder) throws IOException {
+    List<String> flags = List.of("--metrics=extensive", "--auto-compaction-retention=1h");
     List<ServerProcess> members = ServerProcess.cluster(3, Servers.underTest(), folder, flags);
+    List<String> urls = members.stream().map(ServerProcess::clientUrl).toList();
     ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
     try (Chromium chromium = Chromium.start();
-        Client client = PageIT.clientOf(members)) {
+        Client client = Client.at(urls).user("root", PASSWORD).callTimeout(WaitLimit.MAX).open()) {
       ServerProcess.startAll(members);
+      enableLogins(client.auth());
       fill(client);
       var unused = load.scheduleAtFixedRate(() -> call(client), 0, 50, TimeUnit.MILLISECONDS);
-      try (ConsoleProcess console = ConsoleProcess.start(members, folder, "--allow-writes");
+      try (ConsoleProcess console =
+              ConsoleProcess.start(members, folder, "--allow-writes", "--user=root:" + PASSWORD);
           Tab tab = chromium.tab(console).withToken()) {
         shoot(tab);
       }
@@ -74,6 +109,13 @@ class ScreenshotsIT {
     }
   }
 
+  private static void enableLogins(Auth auth) {
+    await(auth.addUser("root", PASSWORD));
+    await(auth.addRole("root"));
+    await(auth.grantRole("root", "root"));
+    await(auth.enable());
+  }
+
   private Put put(Group group, int index) {
     int bytes = group.bytes() / 2 + random.nextInt(group.bytes());
     return Put.of(group.pattern().formatted(index), "{\"data\":\"" + "x".repeat(bytes) + "\"}");
@@ -81,10 +123,9 @@ class ScreenshotsIT {
 
   private void fill(Client client) {
     for (Group group : GROUPS) {
-      IntStream.range(0, group.keys())
-          .mapToObj(i -> client.put(put(group, i)))
-          .toList()
-          .forEach(BlockingClient::await);
+      for (int i = 0; i < group.keys(); i++) {
+        await(client.put(put(group, i)));
+      }
     }
     for (String name : List.of("cart", "catalog", "payments", "search", "shipping")) {
       await(client.put("/shop/config/" + name, "{\"service\":\"" + name + "\"}"));
@@ -109,15 +150,13 @@ class ScreenshotsIT {
   }
 
   private static void shoot(Tab tab) {
-    tab.page.setViewportSize(1200, 760);
+    tab.page.setViewportSize(1200, 892);
     tab.open("load");
     tab.page.waitForTimeout(PLOTTED.toMillis());
     tab.open("overview");
-    tab.button("Make leader").first().click();
-    tab.confirm("Move the leader", "leader");
-    tab.open("load");
-    tab.page.waitForTimeout(PLOTTED.toMillis());
-    shoot(tab, "overview", "Changes of leader", "overview", ColorScheme.DARK);
+    tab.page.waitForTimeout(SETTLED.toMillis());
+    shoot(tab, "overview", "No problem found", "overview", ColorScheme.DARK);
+    tab.page.setViewportSize(1200, 760);
     shoot(tab, "load", "Slow calls", "load", ColorScheme.LIGHT);
     shoot(tab, "space", "Largest keys", "space", ColorScheme.LIGHT);
     shoot(tab, "keys?key=/shop/config/checkout&tab=history", "4.2.0", "keys", ColorScheme.LIGHT);
