@@ -4,6 +4,7 @@ import io.quorate.chaos.check.Completeness;
 import io.quorate.chaos.grammar.ResultComparison;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.HistoryFile;
+import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.nemesis.Nemesis;
 import io.quorate.chaos.nemesis.Schedule;
 import io.quorate.chaos.workload.Clients;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -140,6 +142,11 @@ final class ChaosRun {
           && isRunning(runner)) {
         nemesis.inject(schedule.next());
         cluster.readLogs(recorder);
+      }
+      List<String> omitted = schedule.omitted().stream().map(Kind::label).sorted().toList();
+      if (!omitted.isEmpty() && isRunning(runner)) {
+        log.accept(
+            "no time left for " + String.join(", ", omitted) + "; --rounds 1 injects every fault");
       }
       if (!cluster.sites().preferred().isEmpty()) {
         nemesis.awaitLeaderAmong(cluster.sites().preferred());

@@ -73,6 +73,11 @@ public final class Schedule {
     return round.isEmpty() ? roundsBegun : roundsBegun - 1;
   }
 
+  /** Returns the kinds that {@link #next} has never returned. */
+  public List<Kind> omitted() {
+    return roundsBegun == 0 ? kinds : roundsBegun == 1 ? List.copyOf(round) : List.of();
+  }
+
   private Duration between(Duration least, Duration most) {
     long millis = most.minus(least).toMillis();
     return least.plusMillis(random.nextLong(millis + 1));

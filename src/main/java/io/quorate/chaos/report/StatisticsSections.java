@@ -47,7 +47,7 @@ final class StatisticsSections {
     out.close();
   }
 
-  /** Describes how long there was a known leader, and the number of terms. */
+  /** Describes how long there was a known leader after the startup, and the number of terms. */
   static String leaders(RunStatistics statistics) {
     List<LeaderTerm> leaderTerms = statistics.leaderTerms();
     if (leaderTerms.isEmpty()) {
@@ -59,7 +59,8 @@ final class StatisticsSections {
       terms.add(each.term());
       led += each.span().end() - each.span().begin();
     }
-    double part = 100.0 * led / statistics.nanos();
+    long sinceFirstLeader = statistics.nanos() - leaderTerms.get(0).span().begin();
+    double part = 100.0 * led / Math.max(1, sinceFirstLeader);
     return String.format(
         Locale.ROOT,
         "a leader was known for %.1f %% of the time, in %s",

@@ -33,6 +33,16 @@ class ScheduleTest {
   }
 
   @Test
+  void knowsTheKindsThatHaveNotOccurred() {
+    Schedule schedule = new Schedule(ALL, 3);
+    List<Kind> left = new ArrayList<>(ALL);
+    for (int i = 0; i < 2 * ALL.size(); i++) {
+      assertThat(schedule.omitted()).containsExactlyInAnyOrderElementsOf(left);
+      left.remove(schedule.next().kind());
+    }
+  }
+
+  @Test
   void hasEachKindOnceInEachRound() {
     Schedule schedule = new Schedule(ALL, 3);
     for (int i = 0; i < 5; i++) {

@@ -56,6 +56,17 @@ class SummaryTest {
   }
 
   @Test
+  void theStartupIsNoTimeWithoutALeader() {
+    List<Fact> facts =
+        List.of(
+            new Fact.Leader(60, "n1", "n1", 2),
+            new Fact.Leader(90, "n1", "", 2),
+            new Fact.Leader(100, "n1", "", 3));
+    assertThat(Summary.text(new History(facts), List.of(), REPLAY))
+        .contains("a leader was known for 75.0 % of the time");
+  }
+
+  @Test
   void acceptsAnEmptyHistory() {
     assertThat(Summary.text(new History(List.of()), List.of(), REPLAY))
         .startsWith("INCONCLUSIVE: the run did not finish\n")
