@@ -195,7 +195,7 @@ install_client() {
   clean_up_at_exit
   take_lock
   find_java
-  say "building the client; this takes about a minute"
+  say "building the client; this takes a minute or two"
   run_maven -Pclient
   version=$(print_version)
   say "installed io.quorate:quorate-client:${version##* } in the local Maven repository"

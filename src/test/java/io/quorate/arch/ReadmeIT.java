@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("tools")
 class ReadmeIT {
-  private static final String PROMPT = "$ ";
+  private static final Pattern PROMPT = Pattern.compile("^[$>] ");
   private static final Duration BLOCK_TIME_MAX = Duration.ofMinutes(10);
 
   @TempDir Path folder;
@@ -67,11 +67,17 @@ class ReadmeIT {
     String script =
         block
             .lines()
-            .filter(line -> line.startsWith(PROMPT))
-            .map(line -> line.substring(PROMPT.length()).replace("bin/quorate", "\"$0\""))
+            .filter(PROMPT.asPredicate())
+            .map(
+                line ->
+                    PROMPT
+                        .matcher(line)
+                        .replaceFirst("")
+                        .replace("bin/quorate", "\"$0\"/bin/quorate")
+                        .replace("$PWD", "$0"))
             .collect(joining("\n"));
-    String launcher = Path.of("bin/quorate").toAbsolutePath().toString();
-    List<String> command = List.of("bash", "-ec", script, launcher);
+    String checkout = Path.of("").toAbsolutePath().toString();
+    List<String> command = List.of("bash", "-ec", script, checkout);
 
     var result = ProgramRunner.run(command, folder, folder.resolve("bash.txt"), "", BLOCK_TIME_MAX);
 
@@ -83,7 +89,7 @@ class ReadmeIT {
   private static String output(String block) {
     return block
         .lines()
-        .filter(line -> !line.startsWith(PROMPT))
+        .filter(PROMPT.asPredicate().negate())
         .map(line -> Pattern.quote(line).replace("...", "\\E(?s:.*)\\Q") + "\n")
         .collect(joining());
   }
