@@ -26,7 +26,7 @@ public abstract class ClientPublisherTck<T> extends PublisherTck<T> {
   }
 
   @AfterMethod(alwaysRun = true)
-  public void stop() {
+  public final void stop() {
     client.close();
     member.close();
   }

@@ -154,8 +154,7 @@ class ClientConnectionsTest {
     assertThat(connection.holdBuffers(0, 20 * MIB)).isFalse();
   }
 
-  /** Opens connections from {@code host} until one finds no room. */
-  /** Returns the last connection, which is over the budget. */
+  /** Opens connections from {@code host} until one finds no room, and returns that one. */
   private ConnectionMemory leak(String host) {
     for (int port = 0; ; port++) {
       ConnectionMemory last = connection(host + ":" + port);
