@@ -101,7 +101,7 @@ public final class LocalCluster implements AutoCloseable {
   private LocalCluster(Path folder, Setup setup) throws IOException {
     this.setup = setup;
     this.folder = folder;
-    this.network = new Network(new ProcSocketOwners(this::running), setup.seed());
+    this.network = new Network(() -> new ProcSocketOwners(running()), setup.seed());
   }
 
   /**

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -39,7 +40,7 @@ public final class Network implements AutoCloseable {
    *
    * @param seed the seed of jitter and random resets
    */
-  Network(SocketOwners owners, long seed) throws IOException {
+  Network(Supplier<SocketOwners> owners, long seed) throws IOException {
     this.loop = new NetworkLoop(owners, seed);
     names.add(DirectedLink.CLIENT);
   }

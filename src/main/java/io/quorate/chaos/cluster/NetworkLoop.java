@@ -10,6 +10,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +20,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -57,10 +60,18 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
 
   private record Timer(long dueNanos, ProxiedConnection connection) {}
 
-  private final SocketOwners socketOwners;
+  /** An accepted connection to a peer port. */
+  private record Dial(
+      ProxyListener listener,
+      SocketChannel channel,
+      InetSocketAddress from,
+      InetSocketAddress to) {}
+
+  private final Supplier<SocketOwners> socketOwners;
   private final SeededRandom random;
   private final Selector selector;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private final BlockingQueue<Dial> awaitingLookup = new ArrayBlockingQueue<>(CONNECTIONS_MAX);
   private final ExecutorService lookups;
   private final Thread thread;
   private final Map<DirectedLink, LinkRule> rules = new HashMap<>();
@@ -91,7 +102,7 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
   private volatile boolean hasSeenCall;
   private volatile @Nullable Throwable failure;
 
-  NetworkLoop(SocketOwners owners, long seed) throws IOException {
+  NetworkLoop(Supplier<SocketOwners> owners, long seed) throws IOException {
     this.socketOwners = owners;
     this.random = new SeededRandom(seed);
     this.selector = Selector.open();
@@ -391,25 +402,38 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     InetSocketAddress from = (InetSocketAddress) channel.getRemoteAddress();
     InetSocketAddress to = (InetSocketAddress) channel.getLocalAddress();
     lookupsInFlight++;
-    lookups.execute(
-        () -> {
-          Optional<String> dialer = find(from, to);
-          tasks.add(
-              () -> {
-                lookupsInFlight--;
-                connect(listener, channel, dialer);
-              });
-          selector.wakeup();
-        });
+    awaitingLookup.add(new Dial(listener, channel, from, to));
+    lookups.execute(this::lookUpAll);
   }
 
-  private Optional<String> find(InetSocketAddress from, InetSocketAddress to) {
+  /**
+   * One lookup serves all waiting connections. With one for each, members on a busy machine would
+   * time out and redial faster than the queue drains, and would never connect again.
+   */
+  private void lookUpAll() {
+    List<Dial> dials = new ArrayList<>();
+    if (awaitingLookup.drainTo(dials) == 0) {
+      return;
+    }
+    List<Optional<String>> dialers = findDialers(dials);
+    tasks.add(
+        () -> {
+          lookupsInFlight -= dials.size();
+          for (int i = 0; i < dials.size(); i++) {
+            connect(dials.get(i).listener(), dials.get(i).channel(), dialers.get(i));
+          }
+        });
+    selector.wakeup();
+  }
+
+  private List<Optional<String>> findDialers(List<Dial> dials) {
     try {
-      return socketOwners.find(from, to);
+      SocketOwners owners = socketOwners.get();
+      return dials.stream().map(dial -> owners.find(dial.from(), dial.to())).toList();
     } catch (RuntimeException e) {
       // Links cannot be told apart any more, so the next call fails.
       failure = e;
-      return Optional.empty();
+      return Collections.nCopies(dials.size(), Optional.empty());
     }
   }
 

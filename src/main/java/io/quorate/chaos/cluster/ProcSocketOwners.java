@@ -3,18 +3,21 @@ package io.quorate.chaos.cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,30 +38,40 @@ final class ProcSocketOwners implements SocketOwners {
   /** The state of a listening socket. */
   private static final String LISTEN = "0A";
 
-  private final Supplier<Map<String, Long>> running;
+  private static final Pattern BLANKS = Pattern.compile("\\s+");
+
+  private final List<String> tables = readTables();
+
+  /** The members by the targets of their file descriptors. */
+  private final Map<String, String> owners = new HashMap<>();
 
   /**
-   * Creates a lookup.
+   * Reads the present sockets, which takes some milliseconds.
    *
-   * @param running the pids of the running members by name; called by one thread
+   * @param running the pids of the running members by name
    */
-  ProcSocketOwners(Supplier<Map<String, Long>> running) {
-    this.running = running;
+  ProcSocketOwners(Map<String, Long> running) {
+    running.forEach(this::readDescriptors);
   }
 
   @Override
   public Optional<String> find(InetSocketAddress dialer, InetSocketAddress dialled) {
-    try {
-      for (Path table : TABLES) {
-        OptionalLong inode = inode(Files.readString(table), dialer.getPort(), dialled.getPort());
-        if (inode.isPresent()) {
-          return Optional.of(owner(inode.getAsLong()));
-        }
+    return tables.stream()
+        .flatMapToLong(table -> inode(table, dialer.getPort(), dialled.getPort()).stream())
+        .mapToObj(inode -> owners.getOrDefault("socket:[" + inode + "]", DirectedLink.CLIENT))
+        .findFirst();
+  }
+
+  private static List<String> readTables() {
+    List<String> contents = new ArrayList<>();
+    for (Path table : TABLES) {
+      try {
+        contents.add(Files.readString(table));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-      return Optional.empty();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
+    return contents;
   }
 
   /**
@@ -68,68 +81,50 @@ final class ProcSocketOwners implements SocketOwners {
    * @return empty if the socket does not exist or has no owner any more
    */
   static OptionalLong inode(String table, int localPort, int remotePort) {
-    try (Stream<String> lines = table.lines().skip(1)) {
-      return lines
-          .map(line -> line.trim().split("\\s+", -1))
-          .filter(columns -> columns.length > INODE_COLUMN)
-          .filter(columns -> port(columns[LOCAL_COLUMN]) == localPort)
-          .filter(columns -> port(columns[REMOTE_COLUMN]) == remotePort)
-          .mapToLong(columns -> Long.parseLong(columns[INODE_COLUMN]))
-          .filter(inode -> inode != 0)
-          .findFirst();
-    }
+    return rowsWith(table, String.format(Locale.ROOT, ":%04X ", localPort))
+        .filter(columns -> port(columns[LOCAL_COLUMN]) == localPort)
+        .filter(columns -> port(columns[REMOTE_COLUMN]) == remotePort)
+        .mapToLong(columns -> Long.parseLong(columns[INODE_COLUMN]))
+        .filter(inode -> inode != 0)
+        .findFirst();
   }
 
   /** Returns all local ports with a listening socket. */
   static Set<Integer> listening() {
-    Set<Integer> ports = new HashSet<>();
-    for (Path table : TABLES) {
-      try {
-        ports.addAll(listening(Files.readString(table)));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-    return ports;
+    return readTables().stream()
+        .flatMap(table -> listening(table).stream())
+        .collect(Collectors.toSet());
   }
 
   static Set<Integer> listening(String table) {
-    try (Stream<String> lines = table.lines().skip(1)) {
-      return lines
-          .map(line -> line.trim().split("\\s+", -1))
-          .filter(columns -> columns.length > INODE_COLUMN)
-          .filter(columns -> columns[STATE_COLUMN].equals(LISTEN))
-          .map(columns -> port(columns[LOCAL_COLUMN]))
-          .collect(Collectors.toSet());
-    }
+    return rowsWith(table, " " + LISTEN + " ")
+        .filter(columns -> columns[STATE_COLUMN].equals(LISTEN))
+        .map(columns -> port(columns[LOCAL_COLUMN]))
+        .collect(Collectors.toSet());
+  }
+
+  /** Splits only the lines that contain {@code text}, since a table can have thousands. */
+  private static Stream<String[]> rowsWith(String table, String text) {
+    return table
+        .lines()
+        .filter(line -> line.contains(text))
+        .map(line -> BLANKS.split(line.trim(), -1))
+        .filter(columns -> columns.length > INODE_COLUMN);
   }
 
   private static int port(String address) {
     return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1), 16);
   }
 
-  private String owner(long inode) throws IOException {
-    String wanted = "socket:[" + inode + "]";
-    for (Map.Entry<String, Long> member : running.get().entrySet()) {
-      if (holds(member.getValue(), wanted)) {
-        return member.getKey();
-      }
-    }
-    return DirectedLink.CLIENT;
-  }
-
-  private static boolean holds(long pid, String wanted) throws IOException {
+  private void readDescriptors(String member, long pid) {
     Path folder = Processes.folder(pid).resolve("fd");
     try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(folder)) {
-      for (Path descriptor : descriptors) {
-        if (target(descriptor).equals(wanted)) {
-          return true;
-        }
-      }
-    } catch (NoSuchFileException | DirectoryIteratorException e) {
-      // The process has exited.
+      descriptors.forEach(descriptor -> owners.put(target(descriptor), member));
+    } catch (NoSuchFileException | AccessDeniedException | DirectoryIteratorException e) {
+      // The process has exited. Some kernels give its folder to root until it is reaped.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
-    return false;
   }
 
   private static String target(Path descriptor) {

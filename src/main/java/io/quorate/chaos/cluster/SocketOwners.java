@@ -3,9 +3,7 @@ package io.quorate.chaos.cluster;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/**
- * Finds the member that opened a connection. It may take some milliseconds. One thread at a time.
- */
+/** Which member had opened each connection, at one point in time. */
 @FunctionalInterface
 interface SocketOwners {
   /**

@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -34,6 +36,7 @@ class NetworkTest {
 
   private final Map<Integer, String> owners = new ConcurrentHashMap<>();
   private final List<AutoCloseable> open = new ArrayList<>();
+  private volatile Runnable duringLookup = () -> {};
   private Network network;
   private ServerSocket a;
   private ServerSocket b;
@@ -42,11 +45,17 @@ class NetworkTest {
 
   @BeforeEach
   void begin() throws IOException {
-    network = new Network((from, to) -> Optional.ofNullable(owners.get(from.getPort())), 1);
+    network = new Network(this::readOwners, 1);
     a = listening();
     b = listening();
     portsOfA = network.addMember("a", a.getLocalPort(), a.getLocalPort());
     portsOfB = network.addMember("b", b.getLocalPort(), b.getLocalPort());
+  }
+
+  private SocketOwners readOwners() {
+    Map<Integer, String> present = Map.copyOf(owners);
+    duringLookup.run();
+    return (from, to) -> Optional.ofNullable(present.get(from.getPort()));
   }
 
   private ServerSocket listening() throws IOException {
@@ -109,6 +118,30 @@ class NetworkTest {
 
   private static void assertReset(Socket socket) {
     assertThatThrownBy(() -> socket.getInputStream().read()).hasMessageContaining("reset");
+  }
+
+  @Test
+  void connectionsThatArriveDuringALookupShareTheNextOne() throws IOException {
+    AtomicInteger lookups = new AtomicInteger();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    duringLookup =
+        () -> {
+          lookups.incrementAndGet();
+          released.join();
+        };
+    int connections = 10;
+    for (int i = 0; i < connections; i++) {
+      send(dial("a", portsOfB.peers()), "x");
+      // A client needs no lookup, and shows that the loop has accepted the earlier connection.
+      Socket client = dial(DirectedLink.CLIENT, portsOfA.clients());
+      send(accept(a), "y");
+      assertThat(receive(client, 1)).isEqualTo("y");
+    }
+    released.complete(null);
+    for (int i = 0; i < connections; i++) {
+      assertThat(receive(accept(b), 1)).isEqualTo("x");
+    }
+    assertThat(lookups).hasValueBetween(1, 2);
   }
 
   @Test

@@ -56,7 +56,7 @@ class ProcSocketOwnersTest {
         Socket plain = new Socket(NetworkLoop.loopback(), server.socket().getLocalPort());
         SocketChannel channel = SocketChannel.open(server.getLocalAddress())) {
       InetSocketAddress at = (InetSocketAddress) server.getLocalAddress();
-      ProcSocketOwners sockets = new ProcSocketOwners(() -> ME);
+      ProcSocketOwners sockets = new ProcSocketOwners(ME);
       assertThat(sockets.find((InetSocketAddress) plain.getLocalSocketAddress(), at))
           .hasValue("me");
       assertThat(sockets.find((InetSocketAddress) channel.getLocalAddress(), at)).hasValue("me");
@@ -70,7 +70,7 @@ class ProcSocketOwnersTest {
       // The process of this test is not a member.
       Process other = new ProcessBuilder("sh", "-c", "read line").start();
       try {
-        ProcSocketOwners sockets = new ProcSocketOwners(() -> Map.of("other", other.pid()));
+        ProcSocketOwners sockets = new ProcSocketOwners(Map.of("other", other.pid()));
         assertThat(
                 sockets.find(
                     (InetSocketAddress) socket.getLocalSocketAddress(),
@@ -89,10 +89,11 @@ class ProcSocketOwnersTest {
       try (Socket socket = new Socket(NetworkLoop.loopback(), server.getLocalPort())) {
         from = (InetSocketAddress) socket.getLocalSocketAddress();
       }
-      ProcSocketOwners sockets = new ProcSocketOwners(() -> ME);
       Awaitility.await()
           .until(
-              () -> sockets.find(from, (InetSocketAddress) server.getLocalSocketAddress()),
+              () ->
+                  new ProcSocketOwners(ME)
+                      .find(from, (InetSocketAddress) server.getLocalSocketAddress()),
               found -> found.isEmpty());
     }
   }
