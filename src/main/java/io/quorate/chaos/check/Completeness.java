@@ -70,7 +70,7 @@ public final class Completeness implements Checker {
           promise,
           CheckVerdict.INCONCLUSIVE,
           ineffective.size()
-              + " had no effect; the first is "
+              + " had no proven effect; the first is "
               + first.kind()
               + ": "
               + first.evidence(),

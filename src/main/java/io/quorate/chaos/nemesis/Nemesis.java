@@ -78,7 +78,7 @@ public final class Nemesis implements AutoCloseable {
     }
     long begin = context.recorder().now();
     List<String> targets = List.of();
-    FaultInjector.Evidence evidence;
+    FaultInjector.Evidence evidence = FaultInjector.Evidence.of(false, "it did not complete");
     try {
       FaultInjector fault = context.target().injector(scheduled.kind());
       FaultInjector.ActiveFault working =
@@ -90,17 +90,19 @@ public final class Nemesis implements AutoCloseable {
     } catch (IOException e) {
       throw new RecoveryException(
           scheduled.kind().label() + " of " + targets + ": " + e.getMessage(), e);
+    } finally {
+      // Even after a failure, or the checkers would take this for a time without faults.
+      long end = context.recorder().now();
+      context
+          .recorder()
+          .record(
+              new Fact.Fault(
+                  new Span(begin, end),
+                  scheduled.kind().label(),
+                  targets,
+                  evidence.isProven(),
+                  evidence.what()));
     }
-    long end = context.recorder().now();
-    context
-        .recorder()
-        .record(
-            new Fact.Fault(
-                new Span(begin, end),
-                scheduled.kind().label(),
-                targets,
-                evidence.isProven(),
-                evidence.what()));
     if (context.stopped().getCount() > 0) {
       awaitHealthy(scheduled.kind().label() + " of " + targets);
     }

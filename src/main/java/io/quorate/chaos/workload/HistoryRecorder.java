@@ -21,6 +21,7 @@ public final class HistoryRecorder implements AutoCloseable {
   private final Map<String, Long> answered = new ConcurrentHashMap<>();
   private final AtomicLong lastWrite = new AtomicLong();
   private final AtomicReference<IOException> failure = new AtomicReference<>();
+  private boolean hasEnded;
 
   /** Creates a recorder for {@code file}. Its clock starts now. */
   public HistoryRecorder(HistoryFile file) {
@@ -51,6 +52,15 @@ public final class HistoryRecorder implements AutoCloseable {
       }
     }
     listener.accept(fact);
+    write(fact);
+  }
+
+  /** Clients of an aborted run may outlive it, but its end must stay the last fact in the file. */
+  private synchronized void write(Fact fact) {
+    if (hasEnded) {
+      return;
+    }
+    hasEnded = fact instanceof Fact.End;
     try {
       file.write(fact);
     } catch (IOException e) {
