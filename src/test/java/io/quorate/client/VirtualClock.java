@@ -26,6 +26,12 @@ import java.util.function.Consumer;
  * they wait for a round trip after each timer, so that time cannot outrun the member.
  */
 public final class VirtualClock extends ClientClock {
+  /**
+   * A wait gets this many steps however slow the machine is. While a client makes calls, its
+   * deadline timer takes 50 steps for each virtual second.
+   */
+  private static final int STEPS_MIN = 4_000;
+
   private final Set<ScheduledExecutorService> loops = ConcurrentHashMap.newKeySet();
   private final ConcurrentSkipListSet<Timer> timers =
       new ConcurrentSkipListSet<>(
@@ -92,8 +98,11 @@ public final class VirtualClock extends ClientClock {
   private Duration run(BooleanSupplier isDone, Runnable step) {
     long begin = now;
     long giveUp = System.nanoTime() + WaitLimit.MAX.toNanos();
+    long steps = 0;
     for (drain(); !isDone.getAsBoolean(); drain()) {
-      assertThat(giveUp - System.nanoTime()).as("nanoseconds left to wait").isPositive();
+      if (++steps > STEPS_MIN) {
+        assertThat(giveUp - System.nanoTime()).as("nanoseconds left to wait").isPositive();
+      }
       step.run();
     }
     return Duration.ofNanos(now - begin);
