@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class StatefulSetSimulator implements AutoCloseable {
   static final String SET = "quorate";
 
-  /** The time-out for readiness on a busy machine. */
-  static final Duration READY_WITHIN = Duration.ofSeconds(90);
-
   private static final String DOMAIN = "quorate-peers." + StubKubernetes.NAMESPACE + ".svc";
   private static final Duration GRACE = Duration.ofSeconds(60);
   private static final Duration BACK_OFF = Duration.ofMillis(500);
@@ -186,9 +183,7 @@ final class StatefulSetSimulator implements AutoCloseable {
 
   void awaitReady(int ordinal) {
     try {
-      Awaitility.await("readiness of " + SET + "-" + ordinal)
-          .atMost(READY_WITHIN)
-          .until(() -> isReady(ordinal));
+      Awaitility.await("readiness of " + SET + "-" + ordinal).until(() -> isReady(ordinal));
     } catch (org.awaitility.core.ConditionTimeoutException e) {
       String log = log(ordinal);
       throw new AssertionError(log.substring(Math.max(0, log.length() - 4_000)), e);
