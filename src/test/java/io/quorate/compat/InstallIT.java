@@ -64,15 +64,15 @@ class InstallIT {
     Path repository = folder.resolve("client-repository");
     String options = "MAVEN_OPTS=-Dmaven.repo.local=" + repository;
     Path tree = Path.of("").toAbsolutePath();
-    // The JDK of this build, since compilers differ in the synthetic classes that they generate.
     String java = "QUORATE_JAVA=" + System.getProperty("java.home");
     String launcher = tree + "/bin/quorate";
     run(INSTALL_WITHIN, folder, List.of("env", options, java, launcher, "install-client"));
     assertIsComplete(repository, "quorate-client");
     assertThat(entries(installed(repository, "quorate-client", "-javadoc.jar")))
         .noneMatch(name -> name.startsWith("io/quorate/embedded"));
-    assertThat(entries(installed(repository, "quorate-client", ".jar")))
-        .containsExactlyInAnyOrderElementsOf(entries(Path.of("target/client/quorate-client.jar")));
+    Path built = Path.of("target/client/quorate-client.jar");
+    assertThat(withoutSwitchMaps(installed(repository, "quorate-client", ".jar")))
+        .containsExactlyInAnyOrderElementsOf(withoutSwitchMaps(built));
     assertThat(repository.resolve("io/quorate/quorate")).doesNotExist();
     assertThat(repository.resolve("com/diffplug")).doesNotExist();
   }
@@ -98,6 +98,11 @@ class InstallIT {
   private static Path installed(Path repository, String artifact, String ending) {
     String file = artifact + "-" + Version.QUORATE + ending;
     return repository.resolve(Path.of("io", "quorate", artifact, Version.QUORATE, file));
+  }
+
+  /** JDK 17 adds a class to each message with a oneof, and Maven reuses another JDK's classes. */
+  private static List<String> withoutSwitchMaps(Path jar) throws IOException {
+    return entries(jar).stream().filter(name -> !name.matches(".*/proto/.*\\$2\\.class")).toList();
   }
 
   private static List<String> entries(Path jar) throws IOException {
