@@ -23,7 +23,7 @@ public enum HeapUse {
   PROPOSALS(Kind.TRANSIENT),
   /** Responses from their first pair until the client has read them. */
   RESPONSES(Kind.TRANSIENT),
-  /** Lines that wait for the audit log. */
+  /** Lines that wait for the audit log, and the keys that it keeps of unanswered requests. */
   AUDIT(Kind.TRANSIENT),
   /** The entries of the Raft log that are in memory. */
   LOG(Kind.REPLICATION),

@@ -81,22 +81,38 @@ final class AuditedCalls implements MethodTable.Interceptor {
     }
   }
 
+  /**
+   * The heap of the keys and names in a subject, of which the handler has its own copy. It is
+   * counted without admission, which leaves less room for later calls.
+   */
+  private static long subjectBytes(AuditLog.Request request) {
+    return Heap.sizeOf(request.subject().details().keptBytes(request.bytes()));
+  }
+
   private final class Reply extends ObservedReply {
-    private final AuditLog.Request request;
+    private final HeapClaim claim;
+    private volatile AuditLog.Request request;
 
     Reply(AuditLog.Request request, UnaryReply reply) {
       super(request.context(), reply);
       this.request = request;
+      this.claim = request.context().holder().claim(HeapUse.AUDIT);
+      claim.set(subjectBytes(request));
     }
 
     @Override
     public void releaseRequest() {
-      // The subject keeps the keys.
+      // The claim of the request stays, and now covers the subject.
+      claim.close();
     }
 
     @Override
     protected void ended(GrpcStatus status, @Nullable FramedMessage response, long responseBytes) {
-      end(request, status, response, responseBytes);
+      AuditLog.Request ended = request;
+      // A queue may keep a cancelled call, which must not retain the subject.
+      request = ended.about(Subject.READ, 0);
+      claim.close();
+      end(ended, status, response, responseBytes);
     }
   }
 
@@ -104,17 +120,20 @@ final class AuditedCalls implements MethodTable.Interceptor {
   private final class Stream extends ObservedStream {
     private final Subjects.Reader subjects;
     private final AtomicLong responseBytes = new AtomicLong();
+    private final HeapClaim claim;
     private volatile AuditLog.Request last;
 
     Stream(RequestContext context, ResponseStream out, Subjects.Reader subjects) {
       super(out);
       this.subjects = subjects;
+      this.claim = context.holder().claim(HeapUse.CONNECTIONS);
       this.last = begin(context, Subject.READ, 0);
     }
 
     @Override
     protected void received(byte[] message) {
       last = last.about(subjects.read(message, 0, message.length), message.length);
+      claim.set(subjectBytes(last));
     }
 
     @Override
@@ -124,7 +143,11 @@ final class AuditedCalls implements MethodTable.Interceptor {
 
     @Override
     protected void ended(GrpcStatus status) {
-      end(last, status, null, responseBytes.get());
+      AuditLog.Request ended = last;
+      // The transport keeps the stream until its client has read the response.
+      last = ended.about(Subject.READ, 0);
+      claim.close();
+      end(ended, status, null, responseBytes.get());
     }
   }
 

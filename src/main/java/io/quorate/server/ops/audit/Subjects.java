@@ -259,7 +259,7 @@ final class Subjects {
   }
 
   private static Details id(String field, long id) {
-    return (line, response) -> line.id(field, id);
+    return Details.keeping(0, (line, response) -> line.id(field, id));
   }
 
   private static Details user(String name) {

@@ -54,6 +54,11 @@ record TxnSubject(ByteString encoded) implements Subject.Details {
   }
 
   @Override
+  public int keptBytes(int requestBytes) {
+    return encoded.size();
+  }
+
+  @Override
   public void addTo(AuditLine line, @Nullable EncodedMessage response) {
     try {
       boolean succeeded = add(line, TxnRequest.parseFrom(encoded), response);
