@@ -19,12 +19,13 @@ final class AccountCheck {
   private static final Set<String> CACHES = Set.of("log", "memtables", "events");
 
   private final Member member;
+  private final long idleBytes;
   private final Metrics idle;
 
   /** Takes the present state of {@code member} as its idle state. */
   AccountCheck(Member member) throws Exception {
     this.member = member;
-    member.collect();
+    this.idleBytes = member.liveBytes();
     this.idle = member.metrics();
   }
 
@@ -32,9 +33,9 @@ final class AccountCheck {
   String assertCloseToHeap() throws Exception {
     for (int sample = 1; ; sample++) {
       long before = member.metrics().account();
-      member.collect();
+      long live = member.liveBytes();
       Metrics after = member.metrics();
-      long heap = after.heap() - (idle.heap() - idle.account());
+      long heap = live - (idleBytes - idle.account());
       String figures = "heap %+d MiB, account %d MiB".formatted(heap >> 20, after.account() >> 20);
       if (heap <= Math.max(before, after.account()) + MARGIN_BYTES
           && Math.min(before, after.account())

@@ -13,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ import java.util.regex.Pattern;
 final class Member {
   private static final Pattern USED =
       Pattern.compile("(?m)^quorate_budget_used_bytes\\{budget=\"(.*)\"} (.*)$");
+  private static final Pattern COLLECTED =
+      Pattern.compile("Pause Full \\(Diagnostic Command\\) \\d+M->(\\d+)M");
 
   /** The metrics of one moment. */
   record Metrics(String page) {
@@ -41,10 +44,6 @@ final class Member {
 
     long account() {
       return sum("quorate_budget_used_bytes");
-    }
-
-    long heap() {
-      return sum("quorate_heap_live_bytes");
     }
 
     /** The sum of the samples of a metric. */
@@ -86,14 +85,23 @@ final class Member {
     return contentOf(process.logFile().toFile()).contains("this member cannot serve");
   }
 
-  /** Runs a full collection, after which {@link Metrics#heap} has no garbage. */
-  void collect() throws IOException, InterruptedException {
+  /**
+   * Runs a full collection, and returns the bytes that it has left. The metrics of a busy member
+   * would already show a later collection, which leaves garbage.
+   */
+  long liveBytes() throws IOException, InterruptedException {
+    Path log = Files.createTempFile(process.logFile().getParent(), "gc", ".log");
+    String logging = "VM.log output='" + log + "' what=";
+    String commands = String.join("\n", logging + "gc", "GC.run", logging + "all=off");
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     Process command =
-        new ProcessBuilder(jcmd, "-J-XX:TieredStopAtLevel=1", "" + process.pid(), "GC.run")
+        new ProcessBuilder(jcmd, "-J-XX:TieredStopAtLevel=1", "" + process.pid(), commands)
             .redirectErrorStream(true)
             .start();
     String output = new String(command.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(command.waitFor()).as(output).isZero();
+    Matcher collected = COLLECTED.matcher(Files.readString(log));
+    assertThat(collected.find()).as("a full collection is logged: %s", output).isTrue();
+    return Long.parseLong(collected.group(1)) << 20;
   }
 }
