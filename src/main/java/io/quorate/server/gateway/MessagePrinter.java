@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +41,14 @@ final class MessagePrinter {
     void writeTo(JsonGenerator json) throws IOException;
   }
 
+  /** Longer values are printed in slices. A multiple of 3, so that only the last one is padded. */
+  static final int SLICE_BYTES = 12 * 1024;
+
   private final ByteArrayOutputStream text = new ByteArrayOutputStream(256);
   private final JsonGenerator json;
   private final ArrayDeque<Level> levels = new ArrayDeque<>();
+  // What is left of a long value.
+  private @Nullable ByteBuffer unprinted;
 
   private MessagePrinter() {
     try {
@@ -160,6 +166,10 @@ final class MessagePrinter {
   boolean print(CodedInputStream in, int textBytesMax) {
     try {
       while (text.size() < textBytesMax) {
+        if (unprinted != null) {
+          printSlice(unprinted);
+          continue;
+        }
         int tag = in.readTag();
         if (tag != 0) {
           field(in, WireFormat.getTagFieldNumber(tag));
@@ -216,14 +226,7 @@ final class MessagePrinter {
       case UINT32 -> json.writeNumber(Integer.toUnsignedLong(in.readUInt32()));
       case BOOL -> json.writeBoolean(in.readBool());
       case STRING -> json.writeString(in.readStringRequireUtf8());
-      case BYTES -> {
-        ByteBuffer bytes = in.readByteBuffer();
-        json.writeBinary(
-            Base64Variants.getDefaultVariant(),
-            bytes.array(),
-            bytes.arrayOffset() + bytes.position(),
-            bytes.remaining());
-      }
+      case BYTES -> bytes(in.readByteBuffer());
       case ENUM -> {
         int number = in.readEnum();
         EnumValueDescriptor known = field.descriptor().getEnumType().findValueByNumber(number);
@@ -235,6 +238,30 @@ final class MessagePrinter {
       }
       case MESSAGE -> open(field.message(), in.pushLimit(in.readRawVarint32()));
       default -> throw new IllegalStateException("no JSON for " + field.descriptor());
+    }
+  }
+
+  private void bytes(ByteBuffer value) throws IOException {
+    if (value.remaining() > SLICE_BYTES) {
+      json.writeRawValue("\"");
+      json.flush();
+      unprinted = value;
+    } else {
+      json.writeBinary(
+          Base64Variants.getDefaultVariant(),
+          value.array(),
+          value.arrayOffset() + value.position(),
+          value.remaining());
+    }
+  }
+
+  private void printSlice(ByteBuffer value) {
+    byte[] slice = new byte[Math.min(SLICE_BYTES, value.remaining())];
+    value.get(slice);
+    text.writeBytes(Base64.getEncoder().encode(slice));
+    if (!value.hasRemaining()) {
+      text.write('"');
+      unprinted = null;
     }
   }
 }

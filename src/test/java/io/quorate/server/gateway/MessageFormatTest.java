@@ -1,14 +1,17 @@
 package io.quorate.server.gateway;
 
+import static io.quorate.server.gateway.MessagePrinter.SLICE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.http.BodyPart;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.KeyValue;
+import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseHeader;
@@ -17,9 +20,12 @@ import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is printed is parsed to the same message. */
 class MessageFormatTest {
@@ -61,6 +67,31 @@ class MessageFormatTest {
     BodyPart text = MessagePrinter.message(type, bytes, 0, bytes.length);
     FramedMessage parsed = MessageParser.parse(type, text.unsafeArray(), 0, text.length());
     assertThat(message.getParserForType().parseFrom(parsed.message())).isEqualTo(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {SLICE_BYTES, SLICE_BYTES + 1, SLICE_BYTES + 2, 2 * SLICE_BYTES, 1 << 20})
+  void printsLongValuesInBoundedParts(int length) {
+    byte[] value = new byte[length];
+    new Random(length).nextBytes(value);
+    ByteString key = ByteString.copyFrom(value);
+    byte[] bytes =
+        LeaseTimeToLiveResponse.newBuilder().addKeys(key).addKeys(key).build().toByteArray();
+    MessagePrinter printer =
+        MessagePrinter.begin(MessageType.of(LeaseTimeToLiveResponse.getDescriptor()));
+    CodedInputStream in = MessagePrinter.input(bytes, 0, bytes.length);
+
+    StringBuilder text = new StringBuilder();
+    for (boolean isLast = false; !isLast; ) {
+      isLast = printer.print(in, 1);
+      BodyPart part = isLast ? printer.end() : printer.take();
+      assertThat(part.length()).isLessThan(2 * SLICE_BYTES);
+      text.append(new String(part.unsafeArray(), 0, part.length(), StandardCharsets.UTF_8));
+    }
+
+    assertThat(text)
+        .hasToString(
+            "{\"keys\":[\"%s\",\"%<s\"]}".formatted(Base64.getEncoder().encodeToString(value)));
   }
 
   @Test
