@@ -178,7 +178,7 @@ final class Simulation {
   private void steady() {
     SimNode leader = cluster.leader();
     long term = leader == null ? 0 : leader.core().term();
-    if (term == 0 || term != steadyTerm || isBehind(leader)) {
+    if (term == 0 || term != steadyTerm || isBehind(leader) || waitsForSpace()) {
       steadyTerm = term;
       steadyNanos = cluster.time.now();
     } else {
@@ -187,6 +187,15 @@ final class Simulation {
           .leases()
           .steady(steadyNanos, cluster.swarm.electionNanos(), cluster.swarm.leaseLimits());
     }
+  }
+
+  /**
+   * Whether a member still reports a full disk. After a snapshot has found no room, it pauses
+   * before it accepts another, and the quorum may need it. {@link #CALM_MAX} bounds that time.
+   */
+  private boolean waitsForSpace() {
+    return cluster.nodes().stream()
+        .anyMatch(each -> each.process().isUp() && each.node().readiness().lacksSpace());
   }
 
   /** Whether a long backlog delays the proposals of a leader. */
