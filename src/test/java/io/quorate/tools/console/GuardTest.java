@@ -56,6 +56,14 @@ class GuardTest {
     assertThat(response).startsWith("HTTP/1.1 " + status).contains("\"code\":\"" + code + "\"");
   }
 
+  /** The HTTP server of newer JDK updates refuses such a request before the console sees it. */
+  private static void assertInvalidHost(String response) {
+    assertThat(response)
+        .satisfiesAnyOf(
+            byConsole -> assertRefused(byConsole, 403, "host"),
+            byJdk -> assertThat(byJdk).startsWith("HTTP/1.1 400").contains("Host header"));
+  }
+
   @Test
   void wantsTheTokenInItsHeader() throws IOException {
     String secret = console.token();
@@ -79,8 +87,8 @@ class GuardTest {
       assertRefused(send("GET /api/session", "", "Host: " + host, token), 403, "host");
       assertRefused(send("GET /", "", "Host: " + host), 403, "host");
     }
-    assertRefused(send("GET /api/session", "", token), 403, "host");
-    assertRefused(send("GET /api/session", "", HOST, "Host: a.example", token), 403, "host");
+    assertInvalidHost(send("GET /api/session", "", token));
+    assertInvalidHost(send("GET /api/session", "", HOST, "Host: a.example", token));
     assertThat(send("GET /favicon.ico", "", "Host: localhost:8080")).startsWith("HTTP/1.1 204");
   }
 
