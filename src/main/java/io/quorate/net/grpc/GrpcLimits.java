@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param requestBytesMax the largest request message, compressed or not: etcd's {@code
  *     --max-request-bytes} plus its fixed overhead
  * @param httpBodyBytesMax the largest body of a plain HTTP request
- * @param outboundBytesMax how many bytes one stream may queue
+ * @param outboundBytesMax the queued bytes at which a stream accepts no further message
  * @param unaryCallMax the longest duration of a unary call, unless its method may wait
  * @param connections what the port allows its connections
  */

@@ -81,10 +81,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
     boolean rejected = false;
     boolean unread = false;
     synchronized (this) {
-      if (isClosed()) {
-        return false;
-      }
-      if (queuedBytes > 0 && queuedBytes + message.length() > bytesMax) {
+      if (isClosed() || !hasRoom()) {
         return false;
       }
       if (message.length() == 0) {
@@ -113,6 +110,18 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
     return true;
   }
 
+  /**
+   * Whether the queue accepts a message. This does not depend on the message, so a producer that
+   * was woken is never refused.
+   */
+  private boolean hasRoom() {
+    return queuedBytes < bytesMax;
+  }
+
+  private boolean isWritable(long low) {
+    return hasRoom() && queuedBytes <= low;
+  }
+
   @Override
   public synchronized long queuedBytes() {
     return queuedBytes;
@@ -124,7 +133,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
       if (isClosed()) {
         return;
       }
-      if (queuedBytes > low) {
+      if (!isWritable(low)) {
         writable = action;
         writableBytes = low;
         return;
@@ -256,7 +265,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
       }
       chunk = queue.isEmpty() || first.isShared() ? single(first) : batch(first);
       drainedBytes += chunk.length();
-      if (queuedBytes <= writableBytes) {
+      if (isWritable(writableBytes)) {
         toRun = writable;
         writable = null;
       }

@@ -10,8 +10,8 @@ import io.quorate.base.EtcdException;
  */
 public interface ResponseStream {
   /**
-   * Queues a message unless the queue is full or the stream closed. An empty queue accepts a
-   * message of any size, otherwise it holds at most {@link GrpcLimits#outboundBytesMax} bytes.
+   * Queues a message unless the queue is full or the stream closed. The queue accepts a message of
+   * any size while it holds less than {@link GrpcLimits#outboundBytesMax} bytes.
    *
    * @return whether the message was accepted; if not, wait for {@link #onWritable}
    */
@@ -21,9 +21,10 @@ public interface ResponseStream {
   long queuedBytes();
 
   /**
-   * Runs {@code action} once the queue has fallen to {@code bytesLow}: immediately on this thread
-   * if it has, otherwise later on the connection's thread, so it must be short. A later action
-   * replaces one that still waits. No action runs after the stream was closed.
+   * Runs {@code action} once the queue has fallen to {@code bytesLow} and accepts a message:
+   * immediately on this thread if it has, otherwise later on the connection's thread, so it must be
+   * short. A later action replaces one that still waits. No action runs after the stream was
+   * closed.
    */
   void onWritable(long bytesLow, Runnable action);
 

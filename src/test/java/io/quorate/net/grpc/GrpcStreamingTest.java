@@ -219,8 +219,8 @@ class GrpcStreamingTest {
               }
               return !any;
             });
-    assertThat(out.queuedBytes()).isGreaterThan(LIMITS.outboundBytesMax() - part.length());
-    assertThat(out.queuedBytes()).isLessThanOrEqualTo(LIMITS.outboundBytesMax());
+    assertThat(out.queuedBytes()).isGreaterThanOrEqualTo(LIMITS.outboundBytesMax());
+    assertThat(out.queuedBytes()).isLessThan(LIMITS.outboundBytesMax() + part.length());
     AtomicInteger called = new AtomicInteger();
     long bytesLow = LIMITS.outboundBytesMax() / 4;
     out.onWritable(bytesLow, called::incrementAndGet);

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ResponseQueueTest {
   private static final GrpcLimits LIMITS =
@@ -60,13 +62,24 @@ class ResponseQueueTest {
   }
 
   @Test
-  void refusesMessagesOverItsLimitUnlessEmpty() {
+  void acceptsAMessageOfAnySizeUntilItIsFull() {
+    assertThat(queue.offer(bytes(199_999))).isTrue();
     assertThat(queue.offer(bytes(300_000))).isTrue();
     assertThat(queue.offer(bytes(1))).isFalse();
+    assertThat(queue.poll().length()).isEqualTo(199_999);
+    assertThat(queue.offer(bytes(1))).isFalse();
     assertThat(queue.poll().length()).isEqualTo(300_000);
-    assertThat(queue.offer(bytes(150_000))).isTrue();
-    assertThat(queue.offer(bytes(50_001))).isFalse();
-    assertThat(queue.offer(bytes(50_000))).isTrue();
+    assertThat(queue.offer(bytes(200_000))).isTrue();
+    assertThat(queue.offer(bytes(1))).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 100", "10, 300000", "199999, 199999", "200000, 200000", "300000, 400000"})
+  void neverRefusesAProducerThatItHasWoken(int queuedBytes, int lowBytes) {
+    queue.offer(bytes(queuedBytes));
+    queue.onWritable(lowBytes, () -> events.add("accepted: " + queue.offer(bytes(200_000))));
+    queue.poll();
+    assertThat(events).containsExactly("accepted: true");
   }
 
   @Test

@@ -28,7 +28,7 @@ public class FakeResponseStream implements ResponseStream {
 
   @Override
   public synchronized boolean offer(FramedMessage message) {
-    if (closed || (queued > 0 && queued + message.length() > bytesMax)) {
+    if (closed || queued >= bytesMax) {
       return false;
     }
     queue.add(message);
@@ -92,7 +92,7 @@ public class FakeResponseStream implements ResponseStream {
   @Override
   public void onWritable(long bytesLow, Runnable run) {
     synchronized (this) {
-      if (queued > bytesLow) {
+      if (queued > bytesLow || queued >= bytesMax) {
         action = run;
         return;
       }

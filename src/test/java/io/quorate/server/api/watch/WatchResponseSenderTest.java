@@ -26,8 +26,7 @@ class WatchResponseSenderTest {
   }
 
   @Test
-  void keepsAShortResponseBehindALongOneThatTheStreamRefused()
-      throws InvalidProtocolBufferException {
+  void keepsAResponseBehindOneThatTheStreamRefused() throws InvalidProtocolBufferException {
     FakeMemberFacts facts = new FakeMemberFacts();
     FakeResponseStream out = new FakeResponseStream();
     out.bytesMax = QUEUE_BYTES;
@@ -41,8 +40,9 @@ class WatchResponseSenderTest {
             () -> QUEUE_BYTES,
             new IdleHub(),
             HeapHolder.unlimited());
-    sender.send(new Delivery.Created(1, 1));
-    sender.send(new Delivery.Refused(2, "x".repeat(QUEUE_BYTES)));
+    sender.send(new Delivery.Refused(1, "x".repeat(QUEUE_BYTES)));
+    sender.send(new Delivery.Created(1, 2));
+    out.bytesMax = 2 * QUEUE_BYTES; // There is room before the sender is woken.
     sender.send(new Delivery.Canceled(1, 3));
     out.read(true);
     List<Long> revisions = new ArrayList<>();
