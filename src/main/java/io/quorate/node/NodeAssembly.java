@@ -22,6 +22,7 @@ import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.config.NodeLimits;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.integrity.CorruptionChecker;
+import io.quorate.node.integrity.HistoryCheck;
 import io.quorate.node.integrity.OpenedStore;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.lease.LeaseActor;
@@ -74,6 +75,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +114,7 @@ final class NodeAssembly {
   final NoSpaceAlarmCluster alarmCluster;
   final LeasePort leasePort;
 
+  private final HistoryCheck history;
   private final Host host;
   private final Clock clock;
   private final NodeLimits limits;
@@ -151,11 +154,15 @@ final class NodeAssembly {
     inFlight = newInFlight();
     metrics =
         new NodeMetrics(inFlight.proposals(), inFlight.reads(), settings.timing().slowApply());
-    requests = new RaftRequests(inFlight, state, reader::isCurrent, actors.raft()::tell, clock);
+    requests =
+        new RaftRequests(
+            inFlight, state, reader::isCurrent, this::confirmHistory, actors.raft()::tell, clock);
     cluster = new NodeCluster(settings, state, threads, requests, metrics);
     clusterHeap = new ClusterHeap(heap, cluster.capabilities()::smallestHeapBytes, state::auth);
     corruption =
         new CorruptionChecker(settings.storeDir(), opened, state, threads, requests, cluster);
+    history =
+        new HistoryCheck(state, threads, requests, cluster, corruption, settings.requestTimeout());
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
@@ -173,7 +180,15 @@ final class NodeAssembly {
     alarmCluster = new NoSpaceAlarmCluster(state, disk, cluster, requests, host::random);
     handler =
         new NodeRequestHandler(
-            settings, state, threads, requests, cluster, corruption, diskSpace, actors.leases());
+            settings,
+            state,
+            threads,
+            requests,
+            cluster,
+            corruption,
+            history,
+            diskSpace,
+            actors.leases());
     leasePort = new NodeLeasePort(state, requests, cluster, handler, actors.apply(), heap, metrics);
   }
 
@@ -234,6 +249,10 @@ final class NodeAssembly {
     return heap.newHolder().claim(use);
   }
 
+  private CompletionStage<Boolean> confirmHistory() {
+    return history.confirm();
+  }
+
   private void readFailed(CorruptStoreException cause) {
     corruption.readFailed(cause);
   }
@@ -281,6 +300,7 @@ final class NodeAssembly {
     }
     cluster.open(host, actors.raft(), handler, snapshotStore());
     corruption.start();
+    history.start();
   }
 
   SnapshotStore snapshotStore() {
@@ -397,6 +417,7 @@ final class NodeAssembly {
           new StateMachine(meta(), view, disk.diskBytes(), leaseTtlMinSeconds, limits.writes());
       actors.leases().tell(new LeaseActor.Replaced(machine.leases()));
       state.update(machine.auth());
+      corruption.digests().restart(machine.appliedIndex(), machine.digest());
       return machine;
     }
   }

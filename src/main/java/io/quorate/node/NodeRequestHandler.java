@@ -10,6 +10,7 @@ import io.quorate.core.raft.LeaderPriority;
 import io.quorate.net.peer.LinkLimits;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.integrity.CorruptionChecker;
+import io.quorate.node.integrity.HistoryCheck;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.node.members.ClusterMembers;
@@ -34,6 +35,7 @@ record NodeRequestHandler(
     RaftRequests requests,
     NodeCluster cluster,
     CorruptionChecker corruptionChecker,
+    HistoryCheck history,
     DiskSpace diskSpace,
     ActorRef<LeaseActor.Command> leases)
     implements PeerRequest.Handler {
@@ -56,6 +58,7 @@ record NodeRequestHandler(
             case REPAIR -> corruptionChecker.answerRepair(request.longAt(0));
             case SCRUB -> corruptionChecker.answerScrub(request);
             case SOUNDNESS -> corruptionChecker.answerSoundness();
+            case HISTORY -> history.answer(request);
             case PARTIAL_SNAPSHOT -> cluster.partialSnapshot(request);
             case FLEET_PORT -> CompletableFuture.completedFuture(fleetPort());
             case REPLACE -> cluster.changes().replace(request, from != 0);

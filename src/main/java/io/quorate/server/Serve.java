@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import com.typesafe.config.Config;
+import io.quorate.core.raft.DivergedLogException;
 import io.quorate.flags.Flag;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
@@ -267,8 +268,8 @@ public final class Serve {
    *
    * <ul>
    *   <li>A damaged store is replaced by a snapshot from the leader, or its keys are rebuilt.
-   *   <li>A member whose log is damaged or lost starts as a new member, if it may be replaced and a
-   *       majority runs without it.
+   *   <li>A member whose log is damaged, lost or of another history starts as a new member, if it
+   *       may be replaced and a majority runs without it.
    *   <li>A pod whose membership has ended starts as a new member.
    * </ul>
    *
@@ -283,7 +284,7 @@ public final class Serve {
       LOG.atError()
           .addKeyValue("reason", cause.getMessage())
           .log("store is damaged; restarting to rebuild its keys");
-    } else if (journalCorruption(cause) != null && mayBeReplaced(config)) {
+    } else if (unusableLog(cause) != null && mayBeReplaced(config)) {
       if (!SoundMajority.await(request)) {
         throw new MemberFailedException(
             describe(cause)
@@ -339,13 +340,14 @@ public final class Serve {
           + "; member/snap/db and member/journal do not belong together: move member away, and"
           + " restore a snapshot or a copy of all of member, or replace the member";
     }
-    Throwable known = failure instanceof MemberGoneException ? failure : journalCorruption(failure);
+    Throwable known = failure instanceof MemberGoneException ? failure : unusableLog(failure);
     return String.valueOf(known == null ? failure : known.getMessage());
   }
 
-  private static @Nullable Throwable journalCorruption(@Nullable Throwable failure) {
+  private static @Nullable Throwable unusableLog(@Nullable Throwable failure) {
     Throwable cause = failure;
-    while (cause != null && !(cause instanceof CorruptJournalException)) {
+    while (cause != null
+        && !(cause instanceof CorruptJournalException || cause instanceof DivergedLogException)) {
       cause = cause.getCause();
     }
     return cause;

@@ -34,6 +34,7 @@ class PublicationTest {
               inbox, proposals, reads, ProposalObserver.NONE, HeapHolder.unlimited()),
           state,
           () -> true,
+          () -> CompletableFuture.completedFuture(true),
           command -> {},
           Clock.SYSTEM);
 

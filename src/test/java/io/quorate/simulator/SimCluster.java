@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +62,7 @@ final class SimCluster implements SimNode.Listener {
   private long ledPriority;
   private Consumer<SimNode> onElected = node -> {};
   private Consumer<SimNode> onChanging = node -> {};
+  private BiPredicate<SimNode, @Nullable Throwable> onExit = (node, cause) -> false;
   private long lastId;
   private long changedNanos = -CHANGE_MAX;
 
@@ -109,6 +111,9 @@ final class SimCluster implements SimNode.Listener {
   /** A member may exit only for a fault that was injected. */
   @Override
   public void exited(SimNode node, @Nullable Throwable cause) {
+    if (onExit.test(node, cause)) {
+      return;
+    }
     boolean failedSync = String.valueOf(cause).contains("Input/output error");
     boolean mayExit;
     if (cause instanceof MemberGoneException) {
@@ -188,6 +193,11 @@ final class SimCluster implements SimNode.Listener {
   /** Calls {@code listener} for each new leader. */
   void onElected(Consumer<SimNode> listener) {
     onElected = listener;
+  }
+
+  /** Offers each exit to {@code expects}, which returns whether it has caused it. */
+  void onExit(BiPredicate<SimNode, @Nullable Throwable> expects) {
+    onExit = expects;
   }
 
   Set<Long> ids() {

@@ -122,6 +122,8 @@ final class Simulation {
       settle();
     } else if (workload == Workload.DISASTERS) {
       new SimDisasters(cluster).run();
+    } else if (workload == Workload.ROLLBACKS) {
+      new SimRollbacks(cluster).run();
     }
     // The logs are no longer needed, which is a cheap occasion to damage them.
     for (SimNode node : cluster.nodes()) {

@@ -33,7 +33,7 @@ class SimulationTest {
   private static final int RUNS_MAX = 300;
 
   /** The sum of the usual numbers of new seeds. */
-  private static final double USUAL_SEEDS = 470;
+  private static final double USUAL_SEEDS = 510;
 
   /** The listed seeds may miss this share of the faults, since the rarest take dozens of runs. */
   private static final double RARE_SHARE = 0.1;
@@ -68,7 +68,14 @@ class SimulationTest {
     String only = System.getProperty("sim.only");
     return only != null
         ? List.of(only)
-        : List.of("CONSENSUS:3", "ELECTIONS:3", "API:3", "SITES:3", "WAITS:3", "DISASTERS:3");
+        : List.of(
+            "CONSENSUS:3",
+            "ELECTIONS:3",
+            "API:3",
+            "SITES:3",
+            "WAITS:3",
+            "DISASTERS:3",
+            "ROLLBACKS:3");
   }
 
   @ParameterizedTest
@@ -107,7 +114,9 @@ class SimulationTest {
     "WAITS, 3, 20",
     "WAITS, 5, 10",
     "DISASTERS, 3, 40",
-    "DISASTERS, 5, 20"
+    "DISASTERS, 5, 20",
+    "ROLLBACKS, 3, 30",
+    "ROLLBACKS, 5, 10"
   })
   @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
@@ -147,6 +156,7 @@ class SimulationTest {
       case SITES -> OF_SITES;
       case WAITS -> EnumSet.range(SimFault.MINORITY_TROUBLE, SimFault.NO_SPACE_ALARM);
       case DISASTERS -> EnumSet.range(SimFault.FORCED_CLUSTER, SimFault.WIPED_JOINER);
+      case ROLLBACKS -> EnumSet.range(SimFault.ROLLED_BACK_DISK, SimFault.OTHER_DIGEST);
     };
   }
 

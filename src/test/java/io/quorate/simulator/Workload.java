@@ -13,10 +13,12 @@ public enum Workload {
   /** A fault that needs a particular history; see {@link SimDisasters}. */
   DISASTERS,
   /** Like {@link #CONSENSUS} without leases, and with only the faults that cause elections. */
-  ELECTIONS;
+  ELECTIONS,
+  /** Disks return to earlier states; see {@link SimRollbacks}. */
+  ROLLBACKS;
 
   /** Whether the {@link SimNemesis} and the {@link SimOperator} run. */
   boolean hasNemesis() {
-    return this != WAITS && this != DISASTERS;
+    return this != WAITS && this != DISASTERS && this != ROLLBACKS;
   }
 }

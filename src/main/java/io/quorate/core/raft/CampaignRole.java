@@ -18,6 +18,14 @@ abstract class CampaignRole extends RaftRole {
   /** A quorum granted its vote. */
   abstract void won();
 
+  /**
+   * Whether a voter with this commit index can follow this member. It cannot if the two have
+   * committed different histories, although this log may look more up to date.
+   */
+  boolean canLead(long commit, long commitTerm) {
+    return !core.log().contradicts(commit, commitTerm);
+  }
+
   /** Records a vote; only the first one of each member counts. */
   void recordVote(long from, boolean granted) {
     ballots.putIfAbsent(from, granted ? Ballot.GRANTED : Ballot.REFUSED);

@@ -5,6 +5,9 @@ package io.quorate.core.raft;
  * 5.2).
  */
 final class FollowerRole extends RaftRole {
+  /** What the leader knows this member to have acknowledged, at least. */
+  private long acknowledged;
+
   FollowerRole(RaftCore core) {
     super(core);
   }
@@ -26,7 +29,7 @@ final class FollowerRole extends RaftRole {
     core.follow(m.from());
     RaftLog log = core.log();
     if (m.prevIndex() < log.commit()) {
-      // A committed entry never changes, so the answer needs no comparison.
+      // The HistoryGuard has compared the message with the committed entries.
       accept(m.from(), log.commit());
     } else if (log.matches(m.prevIndex(), m.prevTerm())) {
       if (!m.entries().isEmpty() && !log.makeRoom(core.config().limits().proposalBytesMax())) {
@@ -37,6 +40,8 @@ final class FollowerRole extends RaftRole {
       log.merge(m.entries());
       log.commitTo(Math.min(m.commit(), last));
       accept(m.from(), last);
+    } else if (m.prevIndex() <= acknowledged) {
+      throw DivergedLogException.behind(m.prevIndex());
     } else {
       reject(m);
     }
@@ -69,8 +74,16 @@ final class FollowerRole extends RaftRole {
   @Override
   public void heartbeat(Message.Heartbeat m) {
     core.follow(m.from());
+    RaftLog log = core.log();
     // The leader never sends more than what this member acknowledged in this term.
-    core.log().commitTo(m.commit());
+    acknowledged = Math.max(acknowledged, m.commit());
+    if (acknowledged > log.last()) {
+      throw DivergedLogException.behind(acknowledged);
+    }
+    // An older copy of the log may have other entries there. Otherwise an append is due anyway.
+    if (log.lastTerm() == m.term()) {
+      log.commitTo(m.commit());
+    }
     core.outbox().send(new Message.HeartbeatReply(core.id(), m.from(), core.term(), m.round()));
   }
 

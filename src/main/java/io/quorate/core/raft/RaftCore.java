@@ -49,6 +49,7 @@ public final class RaftCore {
   private final RaftLog log;
   private final SeededRandom random;
   private final Outbox outbox;
+  private final HistoryGuard history;
 
   private long term;
   private long vote;
@@ -85,6 +86,7 @@ public final class RaftCore {
     log.start(applied, hard.commit());
     this.config = config;
     this.log = log;
+    this.history = new HistoryGuard(log, config.electionTicks());
     this.random = random;
     this.term = hard.term();
     this.vote = hard.vote();
@@ -114,7 +116,22 @@ public final class RaftCore {
       rejectStale(m);
       return;
     }
-    m.accept(role);
+    if (m.kind().isFromLeader() && role.kind() != RoleKind.LEADER && history.disputes(m)) {
+      forgetLeader();
+    } else {
+      m.accept(role);
+    }
+  }
+
+  /**
+   * Whether the cluster lacks entries of another member. This member must have completed a
+   * linearizable read since that log was at {@code other}.
+   */
+  public boolean lacks(LogPosition other) {
+    boolean leadsItsTerm = role.kind() == RoleKind.LEADER && other.lastTerm() == term;
+    return other.commit() > log.commit()
+        || log.contradicts(other.commit(), other.commitTerm())
+        || (leadsItsTerm && other.lastIndex() > log.last());
   }
 
   /** Handles a snapshot whose content the owner has received completely. */
@@ -130,6 +147,7 @@ public final class RaftCore {
   public void tick() {
     if (participating) {
       electionElapsed++;
+      history.tick();
       role.tick();
     }
   }
@@ -422,6 +440,10 @@ public final class RaftCore {
     return outbox;
   }
 
+  HistoryGuard history() {
+    return history;
+  }
+
   Quorum quorum() {
     return quorum;
   }
@@ -459,7 +481,11 @@ public final class RaftCore {
   private void rejectStale(Message m) {
     LogPosition known = log.position();
     if (m.kind().isFromLeader()) {
-      outbox.sendAfterPersist(new Message.AppendReply(id(), m.from(), term, 0, false, 0, 0));
+      // If a later term has committed, a majority deposes the leader. If it does not, it has lost
+      // that term, and this member must not win an election against what it has committed since.
+      if (known.commitTerm() <= m.term()) {
+        outbox.sendAfterPersist(new Message.AppendReply(id(), m.from(), term, 0, false, 0, 0));
+      }
     } else if (m.kind() == Message.Kind.PRE_VOTE) {
       outbox.send(
           new Message.PreVoteReply(

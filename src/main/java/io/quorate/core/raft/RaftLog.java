@@ -44,6 +44,7 @@ public final class RaftLog {
   private long persisting;
   private long persisted;
   private long inflightLast;
+  private long recovered;
 
   private @Nullable SnapshotMeta pendingSnapshot;
 
@@ -122,6 +123,7 @@ public final class RaftLog {
     applied = index;
     applying = index;
     commit = Math.max(index, Math.min(commitHint, last()));
+    recovered = last();
     confChanges.dropUpTo(index);
   }
 
@@ -160,6 +162,11 @@ public final class RaftLog {
     return applied;
   }
 
+  /** The highest index up to which the entries may be those of an earlier process. */
+  public long recovered() {
+    return recovered;
+  }
+
   /** Bytes of entries in memory, by {@link LogEntry#sizeBytes}. */
   public long tailBytes() {
     return tail.bytes();
@@ -175,8 +182,19 @@ public final class RaftLog {
     return index >= terms.first() && index <= last() && terms.at(index) == term;
   }
 
+  /**
+   * Whether a log with an entry of {@code term} at {@code index} lacks an entry that is committed
+   * here. Terms never fall, which also decides for some indexes outside of the committed entries.
+   */
+  public boolean contradicts(long index, long term) {
+    if (index > commit) {
+      return term < terms.at(commit);
+    }
+    return index < terms.first() ? term > terms.at(terms.first()) : term != terms.at(index);
+  }
+
   /** The last entry, and the commit index that others may learn. */
-  LogPosition position() {
+  public LogPosition position() {
     long commit = announcedCommit();
     return new LogPosition(last(), lastTerm(), commit, term(commit));
   }
@@ -237,11 +255,7 @@ public final class RaftLog {
     if (index <= commit) {
       return false;
     }
-    Check.that(
-        index <= last(),
-        "commit %d is beyond the last entry %d: has the log lost what this member acknowledged?",
-        index,
-        last());
+    Check.that(index <= last(), "commit %d is beyond the last entry %d", index, last());
     commit = index;
     return true;
   }
@@ -295,6 +309,7 @@ public final class RaftLog {
     applying = meta.index();
     persisting = meta.index();
     persisted = Math.min(persisted, applied);
+    recovered = Math.min(recovered, meta.index());
     // The write in progress belongs to the replaced log.
     inflightLast = 0;
     pendingSnapshot = meta;
@@ -366,7 +381,7 @@ public final class RaftLog {
   }
 
   /** Whether the log has an unapplied membership change up to {@code index}. */
-  boolean hasUnappliedConfChange(long index) {
+  public boolean hasUnappliedConfChange(long index) {
     return confChanges.hasUpTo(index);
   }
 
@@ -429,5 +444,6 @@ public final class RaftLog {
     persisting = Math.min(persisting, index);
     persisted = Math.min(persisted, index);
     inflightLast = Math.min(inflightLast, index);
+    recovered = Math.min(recovered, index);
   }
 }

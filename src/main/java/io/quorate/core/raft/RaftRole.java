@@ -55,6 +55,7 @@ abstract class RaftRole implements Message.Visitor {
     if (core.leader() == HardState.NOBODY) {
       return false;
     }
+    core.history().readForwarded(context, core.term());
     core.outbox().send(new Message.ReadIndex(core.id(), core.leader(), context));
     return true;
   }
@@ -141,6 +142,7 @@ abstract class RaftRole implements Message.Visitor {
 
   @Override
   public void readIndexReply(Message.ReadIndexReply m) {
+    core.history().checkReadIndex(m);
     core.outbox().addReadState(m.context(), m.index());
   }
 

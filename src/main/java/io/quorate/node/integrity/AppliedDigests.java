@@ -14,12 +14,14 @@ public final class AppliedDigests {
   private long first = 1;
   private long last;
 
-  /** Adds the digest after the entry at {@code index}. */
+  /** Forgets all digests, since the state at {@code index} was read from a store. */
+  public synchronized void restart(long index, long digest) {
+    first = index;
+    add(index, digest);
+  }
+
+  /** Adds the digest after the next entry, which is at {@code index}. */
   public synchronized void add(long index, long digest) {
-    if (index != last + 1) {
-      // A snapshot has replaced the state.
-      first = index;
-    }
     digests[(int) (index % DIGESTS_MAX)] = digest;
     last = index;
     first = Math.max(first, last - DIGESTS_MAX + 1);

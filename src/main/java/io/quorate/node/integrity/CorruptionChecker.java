@@ -357,7 +357,11 @@ public final class CorruptionChecker implements MetricsSource {
 
   /** The leader says that this member differs; this member asks all others itself. */
   public CompletionStage<Bytes> answerQuarantine(Bytes request) {
-    long at = request.longAt(0);
+    return compareAt(request.longAt(0));
+  }
+
+  /** Compares the state at index {@code at} with all others, and executes the verdict. */
+  CompletionStage<Bytes> compareAt(long at) {
     Long own = digests.at(at);
     if (own == null || quarantined) {
       return refused("the state at index " + at + " is not known to differ");

@@ -42,6 +42,8 @@ public enum PeerRequest implements CodedEnum {
   SCRUB(30),
   /** Asks whether the member knows of damage in its store. */
   SOUNDNESS(31),
+  /** Asks whether the log of the sender is a prefix of the cluster's. */
+  HISTORY(34),
   /** Asks for the port of the fleet. */
   FLEET_PORT(12),
   /** Adds the process that asks as a learner: {@link MemberChanges#join}. */

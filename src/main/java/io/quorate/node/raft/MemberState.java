@@ -109,8 +109,8 @@ public final class MemberState {
   }
 
   /**
-   * Whether a linearizable read has been confirmed since the start. Until then {@link #auth} may be
-   * of any age, or empty.
+   * Whether a linearizable read and the history of this member have been confirmed since the start.
+   * Until then {@link #auth} may be of any age, or empty.
    */
   public boolean hasCaughtUp() {
     return caughtUp;

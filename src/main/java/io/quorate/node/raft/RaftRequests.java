@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,22 +67,27 @@ public final class RaftRequests {
   private final InFlight inFlight;
   private final MemberState state;
   private final BooleanSupplier storeIsCurrent;
+  private final Supplier<CompletionStage<Boolean>> confirmHistory;
   private final Consumer<RaftCommand> raft;
   private final Clock clock;
 
   /**
    * @param storeIsCurrent whether readers see everything that was applied
+   * @param confirmHistory finds out whether the log is a prefix of the cluster's, within the
+   *     request time-out
    * @param raft sends to the actor
    */
   public RaftRequests(
       InFlight inFlight,
       MemberState state,
       BooleanSupplier storeIsCurrent,
+      Supplier<CompletionStage<Boolean>> confirmHistory,
       Consumer<RaftCommand> raft,
       Clock clock) {
     this.inFlight = inFlight;
     this.state = state;
     this.storeIsCurrent = storeIsCurrent;
+    this.confirmHistory = confirmHistory;
     this.raft = raft;
     this.clock = clock;
   }
@@ -229,7 +235,7 @@ public final class RaftRequests {
     return future;
   }
 
-  /** Like {@link #readIndex()}, without an effect on {@link MemberState#hasCaughtUp}. */
+  /** Like {@link #readIndex()}, but independent of {@link MemberState#hasCaughtUp}. */
   public CompletionStage<ReadConfirmed> probe() {
     CompletableFuture<ReadConfirmed> future = new CompletableFuture<>();
     confirm(Completion.of(future));
@@ -246,13 +252,25 @@ public final class RaftRequests {
     return inFlight.proposals().size() > 0 || inFlight.reads().size() > 0;
   }
 
-  /** Records the outcome in the state before {@code completion} hears of it. */
+  /**
+   * A read index says nothing about the entries below it, so the first reads also wait until the
+   * history is confirmed. Records the outcome in the state before {@code completion} hears of it.
+   */
   private Completion<ReadConfirmed> catchingUp(Completion<ReadConfirmed> completion) {
     return new Completion<>() {
       @Override
       public void done(ReadConfirmed confirmed) {
-        state.markCaughtUp();
-        completion.done(confirmed);
+        confirmHistory
+            .get()
+            .thenAccept(
+                isPrefix -> {
+                  if (isPrefix) {
+                    state.markCaughtUp();
+                    completion.done(confirmed);
+                  } else {
+                    failed(EtcdError.TIMEOUT.exception());
+                  }
+                });
       }
 
       @Override

@@ -27,6 +27,7 @@ import io.quorate.storage.lmdb.Tampering;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The disk of a member: its log is on a simulated device, and its store in real files. */
 public final class SimDisk implements AutoCloseable {
@@ -93,6 +94,21 @@ public final class SimDisk implements AutoCloseable {
         disk.writeCheckpoint(machine.switchMemtable(), disk.meta());
       }
     }
+  }
+
+  /** A snapshot of the volume, which may be in use. */
+  public SimDisk copy() {
+    SimDisk copy = new SimDisk(world);
+    copy.journal.copyFrom(journal);
+    try (Stream<Path> files = assertDoesNotThrow(() -> Files.walk(store))) {
+      files
+          .skip(1)
+          .forEach(
+              file ->
+                  assertDoesNotThrow(
+                      () -> Files.copy(file, copy.store.resolve(store.relativize(file)))));
+    }
+    return copy;
   }
 
   public void setRoom(Room now) {

@@ -288,6 +288,13 @@ public final class SimNode extends SimMachine {
     super.wipe();
   }
 
+  /** Crashes the member, and gives it an earlier {@linkplain SimDisk#copy copy} of its disk. */
+  public void rollBack(SimDisk copy) {
+    crash();
+    disk.close();
+    disk = copy;
+  }
+
   @Override
   void afterTask() {
     SimJournal.WriteOutcome write = disk.journal.powerLoss();

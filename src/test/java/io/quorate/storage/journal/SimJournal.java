@@ -77,6 +77,11 @@ public final class SimJournal {
     device.restart();
   }
 
+  /** Makes this new journal a copy of {@code other}. */
+  public void copyFrom(SimJournal other) {
+    device.copyFrom(other.device);
+  }
+
   /** Copies the files to {@code directory}, for code that reads them without the plugin. */
   public void export(Path directory) throws IOException {
     device.export(directory);
