@@ -10,6 +10,7 @@ import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.MemberChange;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.node.members.MemberChanges;
 import io.quorate.simulator.member.SimNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,7 +153,7 @@ final class SimOperator {
     return taken;
   }
 
-  /** Removes a lost member, or replaces it by a new one through a joint configuration. */
+  /** Removes a lost member, or replaces it by a learner as {@code --replace-lost-member} does. */
   private void replace(RaftCore core, long gone) {
     if (!random.chance(400)) {
       propose(core, ConfChange.of(ConfChange.Op.REMOVE, gone));
@@ -160,13 +161,8 @@ final class SimOperator {
     }
     long id = cluster.newId();
     ConfChange swap =
-        new ConfChange(
-            ConfChange.Mode.JOINT,
-            List.of(
-                new ConfChange.Step(ConfChange.Op.REMOVE, gone),
-                new ConfChange.Step(ConfChange.Op.ADD_VOTER, id)),
-            Bytes.EMPTY);
-    propose(core, swap);
+        new ConfChange(ConfChange.Mode.AUTO, MemberChanges.replacement(gone, id), Bytes.EMPTY);
+    cluster.stats.countIf(propose(core, swap), SimFault.REPLACEMENT);
   }
 
   /** {@code change} with what it means for the list of members, which knows no demotion. */
@@ -206,12 +202,11 @@ final class SimOperator {
       }
     }
     ConfChange.Mode mode =
-        random.chance(500) ? ConfChange.Mode.JOINT : ConfChange.Mode.JOINT_EXPLICIT;
+        random.chance(500) ? ConfChange.Mode.AUTO : ConfChange.Mode.JOINT_EXPLICIT;
     if (voters > 0 && !steps.isEmpty()) {
       ConfChange change = new ConfChange(mode, steps, Bytes.EMPTY);
-      if (propose(core, change)) {
-        cluster.stats.count(SimFault.JOINT_CHANGE);
-      }
+      boolean isJoint = mode == ConfChange.Mode.JOINT_EXPLICIT || steps.size() > 1;
+      cluster.stats.countIf(propose(core, change) && isJoint, SimFault.JOINT_CHANGE);
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.quorate.simulator;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Membership;
 import io.quorate.chaos.grammar.RequestGenerator;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.raft.LeaderPriority;
+import io.quorate.core.raft.quorum.Quorum;
 import io.quorate.node.Node;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.simulator.client.GeneratedRequests;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,7 +183,7 @@ final class Simulation {
   private void steady() {
     SimNode leader = cluster.leader();
     long term = leader == null ? 0 : leader.core().term();
-    if (term == 0 || term != steadyTerm || isBehind(leader) || waitsForSpace()) {
+    if (term == 0 || term != steadyTerm || isBehind(leader) || waitsForSpace(leader)) {
       steadyTerm = term;
       steadyNanos = cluster.time.now();
     } else {
@@ -192,12 +195,16 @@ final class Simulation {
   }
 
   /**
-   * Whether a member still reports a full disk. After a snapshot has found no room, it pauses
-   * before it accepts another, and the quorum may need it. {@link #CALM_MAX} bounds that time.
+   * Whether the quorum needs a member that still reports a full disk. After a snapshot has found no
+   * room, a member pauses before it accepts another. {@link #CALM_MAX} bounds that time.
    */
-  private boolean waitsForSpace() {
-    return cluster.nodes().stream()
-        .anyMatch(each -> each.process().isUp() && each.node().readiness().lacksSpace());
+  private boolean waitsForSpace(SimNode leader) {
+    Membership members = leader.core().membership();
+    Quorum quorum = new Quorum(members.voters(), members.outgoing());
+    LongPredicate runs =
+        id -> cluster.find(id) != null && cluster.find(id).process().isUp() && !cluster.isLost(id);
+    return quorum.reachedBy(runs)
+        && !quorum.reachedBy(runs.and(id -> !cluster.find(id).node().readiness().lacksSpace()));
   }
 
   /** Whether a long backlog delays the proposals of a leader. */

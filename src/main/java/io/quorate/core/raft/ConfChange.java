@@ -40,15 +40,13 @@ public record ConfChange(Mode mode, List<Step> steps, Bytes context) {
     return steps.isEmpty();
   }
 
-  /** How a change is made. */
+  /** How a change is made. No release has written the code 1. */
   public enum Mode {
     /**
-     * Direct if it changes at most one voter, else through a joint configuration that the leader
-     * leaves automatically.
+     * Direct if it has one step, else through a joint configuration that the leader leaves
+     * automatically.
      */
     AUTO(0),
-    /** Through a joint configuration that the leader leaves automatically. */
-    JOINT(1),
     /** Through a joint configuration that lasts until {@link #LEAVE_JOINT}. */
     JOINT_EXPLICIT(2),
     /**
@@ -66,7 +64,6 @@ public record ConfChange(Mode mode, List<Step> steps, Bytes context) {
     static Mode of(int code) {
       return switch (code) {
         case 0 -> AUTO;
-        case 1 -> JOINT;
         case 2 -> JOINT_EXPLICIT;
         case 3 -> FORCED;
         default -> throw new IllegalArgumentException("unknown mode of change " + code);

@@ -313,14 +313,19 @@ public final class MemberChanges {
     long id = newId(lost.peerUrls());
     LOG.info("replacing lost member {} by {}", Long.toHexString(lost.id()), Long.toHexString(id));
     return change(
-        List.of(
-            new ConfChange.Step(ConfChange.Op.REMOVE, lost.id()),
-            new ConfChange.Step(ConfChange.Op.ADD_LEARNER, id)),
+        replacement(lost.id(), id),
         List.of(
             MemberChange.step(MemberChange.Kind.REMOVE, lost.id()),
             new MemberChange.Step(
                 MemberChange.Kind.ADD,
                 new ClusterMember(id, "", lost.peerUrls(), List.of(), true))));
+  }
+
+  /** The steps that replace the member {@code lost} by a new {@code learner}, in one change. */
+  public static List<ConfChange.Step> replacement(long lost, long learner) {
+    return List.of(
+        new ConfChange.Step(ConfChange.Op.REMOVE, lost),
+        new ConfChange.Step(ConfChange.Op.ADD_LEARNER, learner));
   }
 
   /** Proposes a change of one {@code step}; completes when it is applied here. */

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  *             [tail=n]
  *   new 4                      a member with an empty disk and no membership
  *   campaign 1 | tick 1 [n] | propose 1 a b c | read 1 7 | transfer 1 2 | forget 1 | resign 1
- *   change 1 [joint|explicit] ADD_VOTER=4 REMOVE=1     or: change 1 leave
+ *   change 1 [explicit] ADD_VOTER=4 REMOVE=1     or: change 1 leave
  *   ready 1                    take one Ready and print it; nothing becomes durable or applied yet
  *   write 1 | apply 1          the disk or the state machine completes its work
  *   deliver 1 [from=2] [n=1]   deliver messages to 1
@@ -147,9 +147,7 @@ final class RaftScript {
       }
     }
     ConfChange.Mode mode =
-        c.has("joint")
-            ? ConfChange.Mode.JOINT
-            : c.has("explicit") ? ConfChange.Mode.JOINT_EXPLICIT : ConfChange.Mode.AUTO;
+        c.has("explicit") ? ConfChange.Mode.JOINT_EXPLICIT : ConfChange.Mode.AUTO;
     return new ConfChange(mode, steps, Bytes.EMPTY);
   }
 

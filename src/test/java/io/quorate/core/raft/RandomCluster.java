@@ -156,7 +156,8 @@ final class RandomCluster {
       ConfChange.Op op = ConfChange.Op.values()[random.nextInt(3)];
       steps.add(new ConfChange.Step(op, any().id()));
     }
-    ConfChange.Mode mode = ConfChange.Mode.values()[random.nextInt(3)];
+    ConfChange.Mode mode =
+        random.nextInt(3) < 2 ? ConfChange.Mode.AUTO : ConfChange.Mode.JOINT_EXPLICIT;
     ConfChange change =
         member.core().membership().isJoint()
             ? ConfChange.LEAVE_JOINT

@@ -53,7 +53,11 @@ class ReconfigurationTest {
   void aDemotedVoterBecomesALearnerWhenTheJointConfigurationEnds() {
     Membership joint =
         Reconfiguration.apply(
-            THREE, change(ConfChange.Mode.JOINT, step(ConfChange.Op.ADD_LEARNER, 3)));
+            THREE,
+            change(
+                ConfChange.Mode.AUTO,
+                step(ConfChange.Op.ADD_LEARNER, 3),
+                step(ConfChange.Op.UPDATE, 1)));
     assertThat(joint.learners()).isEmpty();
     assertThat(joint.learnersNext()).containsExactly(3L);
     assertThat(joint.autoLeave()).isTrue();
@@ -67,7 +71,7 @@ class ReconfigurationTest {
   void aForcedChangeLeavesOneVoterWhateverWasBefore() {
     Membership joint =
         Reconfiguration.apply(
-            THREE, change(ConfChange.Mode.JOINT, step(ConfChange.Op.ADD_LEARNER, 3)));
+            THREE, change(ConfChange.Mode.JOINT_EXPLICIT, step(ConfChange.Op.ADD_LEARNER, 3)));
     ConfChange forced = ConfChange.decode(ConfChange.forced(3, Bytes.utf8("x")).encode());
     assertThat(Reconfiguration.apply(joint, forced)).isEqualTo(Membership.of(Set.of(3L)));
   }
@@ -78,7 +82,7 @@ class ReconfigurationTest {
         .hasMessage("the membership is not joint");
     Membership joint =
         Reconfiguration.apply(
-            THREE, change(ConfChange.Mode.JOINT, step(ConfChange.Op.ADD_VOTER, 4)));
+            THREE, change(ConfChange.Mode.JOINT_EXPLICIT, step(ConfChange.Op.ADD_VOTER, 4)));
     assertThatThrownBy(() -> Reconfiguration.apply(joint, ConfChange.of(ConfChange.Op.REMOVE, 1)))
         .hasMessage("the membership is joint already");
     Membership alone = Membership.of(Set.of(1L));
@@ -102,7 +106,7 @@ class ReconfigurationTest {
       ConfChange change =
           now.isJoint()
               ? ConfChange.LEAVE_JOINT
-              : new ConfChange(ConfChange.Mode.values()[random.nextInt(3)], steps, Bytes.EMPTY);
+              : new ConfChange(ConfChange.Mode.values()[random.nextInt(2)], steps, Bytes.EMPTY);
       try {
         Membership next = Reconfiguration.apply(now, change);
         TreeSet<Long> both = new TreeSet<>(next.voters());
