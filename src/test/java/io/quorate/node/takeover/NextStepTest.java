@@ -47,6 +47,28 @@ class NextStepTest {
     }
   }
 
+  @Test
+  void continuesAfterTheHighestTermOfAnyMember() {
+    LogEnd last = new LogEnd(2, 5);
+    EtcdState candidate = new EtcdState(7, 2, MEMBERS, 9, last, 1, 1);
+    assertThat(
+            NextStep.of(
+                pending(state(3, last)),
+                Map.of(1L, pending(state(1, last)), 2L, pending(candidate))))
+        .isEqualTo(new NextStep.Convert(9));
+  }
+
+  @Test
+  void followsOnlyAMemberThatRunsWithTheSameStore() {
+    LogEnd last = new LogEnd(2, 5);
+    Pending self = new Pending(state(1, last), Optional.of(new Store(40, last, 0, 0)));
+    PeerStatus down = new PeerStatus.Absent("down");
+    assertThat(NextStep.of(self, Map.of(2L, new PeerStatus.Running(40), 3L, down)))
+        .isEqualTo(new NextStep.Commit());
+    assertThat(NextStep.of(self, Map.of(2L, new PeerStatus.Running(41), 3L, down)))
+        .isInstanceOf(NextStep.Wait.class);
+  }
+
   /** Members act on outdated answers, and change between the programs while etcd accepts writes. */
   private static final class Cluster {
     final Map<Long, Pending> disks = new HashMap<>();
