@@ -71,7 +71,7 @@ class UnreachableTest {
       await().until(() -> broken.dials() >= 5);
       // At least 25, 50, 100 and 200 ms lie between the dials.
       assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(375));
-      assertThat(client).isNotNull();
+      assertThat(client.connectionState().status()).isEqualTo(ConnectionState.Status.UNAVAILABLE);
     }
   }
 
