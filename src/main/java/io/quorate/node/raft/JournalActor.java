@@ -16,9 +16,7 @@ import io.quorate.storage.journal.SegmentedLog;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.IntConsumer;
-import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.AbstractPersistentActor;
@@ -125,7 +123,6 @@ public final class JournalActor extends AbstractPersistentActor {
 
   private static final Logger LOG = FieldLogger.of(JournalActor.class);
 
-  private static final String PLUGIN_SETTING = "quorate.log-plugin";
   private static final String NO_SNAPSHOTS = "pekko.persistence.no-snapshot-store";
   private static final int REPLAY_KIB_MAX = 16 << 10;
 
@@ -151,11 +148,6 @@ public final class JournalActor extends AbstractPersistentActor {
         .withDispatcher(DISPATCHER);
   }
 
-  /** The configuration path of the journal plugin that {@code system} uses for the log. */
-  public static String pluginId(ActorSystem system) {
-    return system.settings().config().getString(PLUGIN_SETTING);
-  }
-
   @Override
   public String persistenceId() {
     return LogEvent.PERSISTENCE_ID;
@@ -163,8 +155,7 @@ public final class JournalActor extends AbstractPersistentActor {
 
   @Override
   public String journalPluginId() {
-    // The superclass calls this in its constructor, before the fields of this class are set.
-    return pluginId(getContext().getSystem());
+    return JournalRegistry.PLUGIN;
   }
 
   @Override
@@ -230,12 +221,8 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void finishRecovery() {
-    LogReader reader = journals.reader(journalPluginId());
-    LogRecovery log = logSoFar();
-    receiver.tell(
-        reader == null
-            ? new Recovered(log.content(), new TreeMap<>())
-            : new Recovered(log.content(reader), reader.bytesAfterSegments()));
+    LogReader reader = journals.reader();
+    receiver.tell(new Recovered(logSoFar().content(reader), reader.bytesAfterSegments()));
     recovered = null;
     journals.endRecovery(persistenceId(), recovering);
   }
@@ -286,13 +273,7 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void compactTo(CompactTo request) {
-    SegmentedLog log = journals.log(journalPluginId());
-    if (log == null) {
-      LOG.atWarn()
-          .addKeyValue("plugin", journalPluginId())
-          .log("journal does not use files, and is not compacted");
-      return;
-    }
+    SegmentedLog log = journals.log();
     log.saveSyncedOffset();
     long sequenceNr = log.deletableTo(persistenceId(), request.index());
     if (sequenceNr > deletedTo) {

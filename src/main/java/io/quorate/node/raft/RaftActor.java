@@ -122,10 +122,9 @@ public final class RaftActor {
             settings.tick().toNanos(), timeout.toNanos(), dependencies.clock().nanoTime());
     this.logWriter = new LogWriter(context, settings, retention, dependencies);
     ActorRef<RaftCommand> self = context.getSelf();
-    org.apache.pekko.actor.ActorSystem system = Adapter.toClassic(context.getSystem());
     this.source =
         new AsyncLogSource(
-            () -> JournalRegistry.get(system).reader(JournalActor.pluginId(system)),
+            JournalRegistry.get(Adapter.toClassic(context.getSystem()))::reader,
             pool,
             () -> self.tell(RaftCommand.Signal.ENTRIES_FETCHED),
             dependencies.owner()::onFailure);

@@ -275,10 +275,8 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         raft.compact(to);
         actor.logWriter.compactTo(to);
       }
-      if (actor.source.canRead()) {
-        raft.releaseEntries();
-        dependencies.tail().set(raft.heapBytes());
-      }
+      raft.releaseEntries();
+      dependencies.tail().set(raft.heapBytes());
     }
     return this;
   }

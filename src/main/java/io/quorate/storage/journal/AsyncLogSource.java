@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link LogSource} that reads the journal on another thread. A request for entries that it does
@@ -20,7 +19,7 @@ public final class AsyncLogSource implements LogSource {
   /** The size of one fetch, in bytes of entries. */
   private static final long CHUNK_BYTES = Heap.queue(8L << 20);
 
-  private final Supplier<@Nullable LogReader> reader;
+  private final Supplier<LogReader> reader;
   private final Executor executor;
   private final Runnable onFetched;
   private final Consumer<Throwable> onFailure;
@@ -32,13 +31,13 @@ public final class AsyncLogSource implements LogSource {
   /**
    * A source for the entries of a journal.
    *
-   * @param reader supplies the reader of the journal, or null if its plugin has none
+   * @param reader supplies the reader of the journal
    * @param executor runs the fetches, which block
    * @param onFetched called by {@code executor} after each fetch
    * @param onFailure called by {@code executor}, at most once, when the journal cannot be read
    */
   public AsyncLogSource(
-      Supplier<@Nullable LogReader> reader,
+      Supplier<LogReader> reader,
       Executor executor,
       Runnable onFetched,
       Consumer<Throwable> onFailure) {
@@ -46,11 +45,6 @@ public final class AsyncLogSource implements LogSource {
     this.executor = executor;
     this.onFetched = onFetched;
     this.onFailure = onFailure;
-  }
-
-  /** Whether the journal's plugin can read old entries at all. */
-  public boolean canRead() {
-    return reader.get() != null;
   }
 
   @Override
@@ -102,11 +96,7 @@ public final class AsyncLogSource implements LogSource {
   private void fetch(long from, long to) {
     int before = version();
     try {
-      LogReader log = reader.get();
-      if (log == null) {
-        throw new IOException("the journal plugin cannot read old entries");
-      }
-      hold(List.copyOf(log.read(from, to - 1, CHUNK_BYTES)), before);
+      hold(List.copyOf(reader.get().read(from, to - 1, CHUNK_BYTES)), before);
     } catch (LogReader.CompactedException e) {
       // The core knows of the compaction: it will request later entries, or send a snapshot.
       chunk = List.of();

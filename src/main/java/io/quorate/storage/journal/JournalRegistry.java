@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * them directly, without the messages of Pekko Persistence. Thread-safe.
  */
 public final class JournalRegistry implements Extension {
+  /** The configuration path of the journal plugin. */
+  public static final String PLUGIN = "quorate.journal";
+
   private static final Id ID = new Id();
 
   private final ExtendedActorSystem system;
@@ -55,20 +58,22 @@ public final class JournalRegistry implements Extension {
   }
 
   /**
-   * The journal of the plugin {@code pluginId}, or null if it is not open: before the first
-   * recovery, after a failure to open it, and for a plugin of another class.
+   * The journal of the Raft log.
+   *
+   * @throws IllegalStateException before its recovery has begun, or if it could not be opened
    */
-  public @Nullable SegmentedLog log(String pluginId) {
-    String key = pluginId + ".dir";
-    return system.settings().config().hasPath(key)
-        ? logs.get(keyOf(Path.of(system.settings().config().getString(key))))
-        : null;
+  public SegmentedLog log() {
+    SegmentedLog log =
+        logs.get(keyOf(Path.of(system.settings().config().getString(PLUGIN + ".dir"))));
+    if (log == null) {
+      throw new IllegalStateException("the journal is not open");
+    }
+    return log;
   }
 
-  /** A reader of the entries in the plugin {@code pluginId}; null as above. */
-  public @Nullable LogReader reader(String pluginId) {
-    SegmentedLog log = log(pluginId);
-    return log == null ? null : new LogReader(log);
+  /** A reader of the entries in {@link #log}. */
+  public LogReader reader() {
+    return new LogReader(log());
   }
 
   /** Reports each write to {@code observer}, for logs that are opened from now on. */

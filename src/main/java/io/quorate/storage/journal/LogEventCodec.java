@@ -99,13 +99,6 @@ public final class LogEventCodec {
     }
   }
 
-  /** The bytes of {@code event}. */
-  public static byte[] toArray(LogEvent event) {
-    ByteBuffer buffer = ByteBuffer.allocate(sizeOf(event));
-    encode(event, buffer);
-    return buffer.array();
-  }
-
   /**
    * The event whose bytes are the rest of {@code from}; nothing may remain. Throws {@link
    * IllegalArgumentException} for anything that {@link #encode} does not write.

@@ -46,7 +46,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class JournalActorTest {
-  private static final String PLUGIN = "quorate.journal";
   private static final long NO_BOUND = Long.MAX_VALUE;
 
   @TempDir Path directory;
@@ -86,9 +85,7 @@ class JournalActorTest {
     }
 
     SegmentedLog log() {
-      SegmentedLog log = journals().log(PLUGIN);
-      assertThat(log).isNotNull();
-      return log;
+      return journals().log();
     }
 
     JournalRegistry journals() {
@@ -209,7 +206,7 @@ class JournalActorTest {
             member.expectPersisted(index);
           }
           member.tell(new JournalActor.CompactTo(300));
-          LogReader reader = member.journals().reader(PLUGIN);
+          LogReader reader = member.journals().reader();
           assertThat(reader).isNotNull();
           await().untilAsserted(() -> assertThat(reader.firstIndex()).isBetween(200L, 301L));
           await().until(() -> Files.exists(directory.resolve("journal").resolve("synced")));

@@ -78,10 +78,14 @@ class AsyncLogSourceTest {
 
   @Test
   void reportsAFailureOnceAndDoesNotRetry() {
-    AsyncLogSource entries = over(() -> null);
+    AsyncLogSource entries =
+        over(
+            () -> {
+              throw new IllegalStateException("the journal is not open");
+            });
     assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
     tasks.remove().run();
-    assertThat(failures).hasSize(1).first().isInstanceOf(IOException.class);
+    assertThat(failures).hasSize(1).first().isInstanceOf(IllegalStateException.class);
     assertThat(fetches).isZero();
     assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
     assertThat(tasks).isEmpty();

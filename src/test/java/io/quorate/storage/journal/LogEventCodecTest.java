@@ -103,7 +103,7 @@ class LogEventCodecTest {
             JournalFixture.append(2, 5, 7),
             new LogEvent.MembersChanged(17, JOINT),
             new LogEvent.LogReset(new HardState(1, 2, 3), 17, 4, 16, JOINT))) {
-      byte[] bytes = LogEventCodec.toArray(event);
+      byte[] bytes = toArray(event);
       for (int length = 0; length < bytes.length; length++) {
         ByteBuffer cut = ByteBuffer.wrap(bytes, 0, length);
         assertThatThrownBy(() -> LogEventCodec.decode(cut))
@@ -114,7 +114,7 @@ class LogEventCodecTest {
 
   @Test
   void rejectsOtherVersionsAndGroupsAndTrailingBytes() {
-    byte[] bytes = LogEventCodec.toArray(JournalFixture.append(2, 5, 7));
+    byte[] bytes = toArray(JournalFixture.append(2, 5, 7));
     bytes[0] = 2;
     assertThatThrownBy(() -> LogEventCodec.decode(ByteBuffer.wrap(bytes)))
         .hasMessage("event has version 2, this program reads 1");
@@ -130,23 +130,20 @@ class LogEventCodecTest {
   @Test
   void readsTheHeaderWithoutTheEntries() {
     LogEvent.EntriesAppended event = JournalFixture.append(2, 5, 7);
-    ByteBuffer bytes = ByteBuffer.wrap(LogEventCodec.toArray(event));
+    ByteBuffer bytes = ByteBuffer.wrap(toArray(event));
     assertThat(LogEventCodec.peekAppended(bytes)).isEqualTo(LogEventCodec.AppendHeader.of(event));
     assertThat(bytes.position()).isZero();
     assertThat(LogEventCodec.AppendHeader.of(event).lastIndex()).isEqualTo(7);
   }
 
-  @Test
-  void serializerOfPekkoWritesTheSameBytes() throws Exception {
-    LogEventSerializer serializer = new LogEventSerializer();
-    LogEvent event = JournalFixture.append(2, 5, 7);
-    byte[] bytes = serializer.toBinary(event);
-    assertThat(bytes).isEqualTo(LogEventCodec.toArray(event));
-    assertThat(serializer.fromBinary(bytes, serializer.manifest(event))).isEqualTo(event);
+  private static byte[] toArray(LogEvent event) {
+    ByteBuffer bytes = ByteBuffer.allocate(LogEventCodec.sizeOf(event));
+    LogEventCodec.encode(event, bytes);
+    return bytes.array();
   }
 
   private static void assertBytes(LogEvent event, String hex) {
-    assertThat(HexFormat.of().formatHex(LogEventCodec.toArray(event))).isEqualTo(hex);
+    assertThat(HexFormat.of().formatHex(toArray(event))).isEqualTo(hex);
     assertThat(LogEventCodec.decode(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
         .isEqualTo(event);
   }
@@ -162,7 +159,7 @@ class LogEventCodecTest {
   void overlooksNoBitOfAReset() {
     LogEvent reset = new LogEvent.LogReset(new HardState(1, 2, 3), 17, 4, 16, JOINT);
     BitFlips.assertNoticed(
-        Bytes.wrap(LogEventCodec.toArray(reset)),
+        Bytes.wrap(toArray(reset)),
         bytes -> LogEventCodec.decode(ByteBuffer.wrap(bytes.toArray())));
   }
 }
