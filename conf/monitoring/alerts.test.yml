@@ -426,6 +426,24 @@ tests:
               summary: The peer certificate CN=q of member m1 has expired.
               runbook: docs/operate/runbook.md#quoratecertificateexpiring
 
+  - name: one internal error fires
+    interval: 1m
+    input_series:
+      - series: quorate_internal_errors_total{job="quorate-etcd-a", instance="m1"}
+        values: 0x4 1x20
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 5m
+        exp_samples:
+          - labels: '{alertname="QuorateInternalErrors", severity="warning", job="quorate-etcd-a", instance="m1"}'
+            value: 1
+      - expr: *firing
+        eval_time: 25m
+        exp_samples: []
+
   - name: one dropped audit line fires
     interval: 1m
     input_series:

@@ -206,6 +206,14 @@ groups:
             {{ $labels.budget }}{{ $labels.class }}.
           runbook: docs/operate/runbook.md#quoratecallsrefused
 
+      - alert: QuorateInternalErrors
+        expr: increase(quorate_internal_errors_total{job=~"quorate-etcd.*"}[15m]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: An internal error has ended a call on member {{ $labels.instance }}.
+          runbook: docs/operate/runbook.md#quorateinternalerrors
+
       - alert: QuorateCertificateExpiring
         expr: quorate_certificate_expiry_seconds{job=~"quorate-etcd.*"} < 14 * 86400
         for: 10m

@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.regex.Pattern;
 
-/** Reads what members have logged since the last reading, to notice a quarantine. */
+/** Reads what members have logged since the last reading, to notice a quarantine or a bug. */
 final class MemberLogs {
   /** Parts of the lines with which a member enters quarantine, or finds a reason for it. */
   private static final Pattern QUARANTINE =
       Pattern.compile("store is in quarantine|has found damage|raising the CORRUPT alarm");
+
+  private static final String INTERNAL_ERROR = "internal error while serving a client";
 
   private final HashMap<String, Long> bytesRead = new HashMap<>();
 
@@ -29,8 +31,16 @@ final class MemberLogs {
         BufferedReader lines =
             new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8))) {
       log.skipNBytes(bytesRead.getOrDefault(member.name(), 0L));
-      String found = lines.lines().filter(QUARANTINE.asPredicate()).findFirst().orElse("");
-      recorder.record(new Fact.LogRead(recorder.now(), member.name(), found));
+      String quarantine = "";
+      String error = "";
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        quarantine = quarantine.isEmpty() && QUARANTINE.matcher(line).find() ? line : quarantine;
+        error = error.isEmpty() && line.contains(INTERNAL_ERROR) ? line : error;
+      }
+      recorder.record(new Fact.LogRead(recorder.now(), member.name(), quarantine));
+      if (!error.isEmpty()) {
+        recorder.record(new Fact.ErrorLogged(recorder.now(), member.name(), error));
+      }
     }
     bytesRead.put(member.name(), size);
   }

@@ -30,6 +30,12 @@ public record ReadAccess(
     return new ReadAccess(requests, store, holds, readerPool, metrics, permission);
   }
 
+  /** The same with a pool that runs its tasks through {@code guard}. */
+  public ReadAccess guardedBy(Executor guard) {
+    Executor pool = task -> readerPool.execute(() -> guard.execute(task));
+    return new ReadAccess(requests, store, holds, pool, metrics, permission);
+  }
+
   /** {@link StoreReader#readRestartable} with the permission checked in the view. */
   public <T> T read(Function<StoreView, T> read) {
     return store.readRestartable(permitted(read));

@@ -23,6 +23,8 @@ import io.quorate.node.fleet.Fleet;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.metrics.MetricsSource;
+import io.quorate.platform.metrics.MetricsText;
+import io.quorate.platform.threads.InternalErrors;
 import io.quorate.server.admission.AdmissionControl;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
@@ -129,6 +131,7 @@ final class ClientPorts {
     sources.add(new CertificateMetrics(tls, peerTls));
     sources.add(ConnectionLimit::writeTo);
     sources.add(Handshakes.CLIENT::writeTo);
+    sources.add(ClientPorts::writeInternalErrors);
     sources.add(breaker);
     accountForHeap();
     admission.ifPresent(sources::add);
@@ -164,6 +167,13 @@ final class ClientPorts {
     for (HttpServer.Endpoint at : endpoints(metrics, tls)) {
       httpServers.add(GrpcServer.bind(system, at, none, http.metricsRoutes(), ofMetrics, clients));
     }
+  }
+
+  private static void writeInternalErrors(MetricsText page) {
+    page.counter(
+        "quorate_internal_errors_total",
+        "Calls and connections that an internal error has ended.",
+        InternalErrors.OF_PROCESS.count());
   }
 
   private void accountForHeap() {

@@ -16,6 +16,7 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.InternalErrorCheck;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.Programs;
 import io.quorate.testkit.Servers;
@@ -153,6 +154,7 @@ class ClientFailoverIT {
       cluster.startAll();
       await().ignoreExceptions().until(() -> !written(victim).isEmpty());
       clients.finish();
+      members.forEach(member -> InternalErrorCheck.assertNoneIn(member.logFile()));
       assertThat(written(victim))
           .as("no write is applied twice")
           .allMatch(kv -> kv.getVersion() == 1);

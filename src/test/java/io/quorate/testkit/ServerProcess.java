@@ -275,12 +275,13 @@ public final class ServerProcess implements AutoCloseable {
     return logs.toString();
   }
 
-  /** Kills the server if it is running. The caller deletes the folder. */
+  /** Kills the server if it is running, and checks its log. The caller deletes the folder. */
   @Override
   public void close() {
     if (isAlive()) {
       kill();
     }
+    InternalErrorCheck.assertNoneIn(logFile());
   }
 
   /** Free ports for clients and peers. */

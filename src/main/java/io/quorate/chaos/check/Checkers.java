@@ -19,11 +19,11 @@ public final class Checkers {
           new ComebackRules(),
           new HashAgreement(),
           new FinalStates(),
-          new QuarantineRule());
+          new LogRules());
 
   /** The history of generated calls holds neither their keys nor their answers. */
   private static final List<Checker> OF_GENERATED_CALLS =
-      List.of(new Completeness(), new ClientChecks(), new QuarantineRule());
+      List.of(new Completeness(), new ClientChecks(), new LogRules());
 
   private Checkers() {}
 

@@ -246,6 +246,9 @@ public sealed interface Fact {
    */
   record LogRead(long at, String member, String quarantine) implements Fact {}
 
+  /** A member has logged an internal error while it served a client; {@code line} is the first. */
+  record ErrorLogged(long at, String member, String line) implements Fact {}
+
   /**
    * The end of the run, and the last fact. Without it the history is inconclusive.
    *

@@ -52,6 +52,7 @@ public final class HistoryFile implements AutoCloseable {
     @JsonSubTypes.Type(value = Fact.State.class, name = "state"),
     @JsonSubTypes.Type(value = Fact.Checked.class, name = "checked"),
     @JsonSubTypes.Type(value = Fact.LogRead.class, name = "log-read"),
+    @JsonSubTypes.Type(value = Fact.ErrorLogged.class, name = "error-logged"),
     @JsonSubTypes.Type(value = Fact.End.class, name = "end"),
   })
   private interface FactNames {}

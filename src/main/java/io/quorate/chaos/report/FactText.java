@@ -112,6 +112,9 @@ final class FactText {
     if (fact instanceof Fact.LogRead read) {
       return read.quarantine().isEmpty() ? "logs no quarantine" : truncated(read.quarantine());
     }
+    if (fact instanceof Fact.ErrorLogged error) {
+      return truncated(error.line());
+    }
     if (fact instanceof Fact.Run run) {
       return "run against " + truncated(run.target());
     }
@@ -162,6 +165,9 @@ final class FactText {
     }
     if (fact instanceof Fact.LogRead read) {
       return read.member();
+    }
+    if (fact instanceof Fact.ErrorLogged error) {
+      return error.member();
     }
     return fact instanceof Fact.Fault ? "faults" : "run";
   }

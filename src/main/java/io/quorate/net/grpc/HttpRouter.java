@@ -13,6 +13,7 @@ import io.quorate.net.http.ResponseBody;
 import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -43,7 +44,7 @@ final class HttpRouter {
 
   private static final int PARAMETERS_MAX = 1024;
 
-  /** How much of a host or target is quoted in the log or in a refusal. */
+  /** How much of a host is quoted in the log or in a refusal. */
   private static final int QUOTED_CHARS_MAX = 256;
 
   private record RoutedRequest(RequestHead head, QueryStringDecoder target)
@@ -107,6 +108,11 @@ final class HttpRouter {
           null);
     }
 
+    @Override
+    public ConnectionGuard guard() {
+      return exchange.guard();
+    }
+
     private HeaderFields head(int status, String type, Map<String, String> more) {
       Map<String, String> fields = new LinkedHashMap<>(crossOrigin);
       more.forEach((name, value) -> fields.put(name.toLowerCase(Locale.ROOT), value));
@@ -168,6 +174,11 @@ final class HttpRouter {
     @Override
     public StreamMemory memory() {
       return out.memory();
+    }
+
+    @Override
+    public ConnectionGuard guard() {
+      return out.guard();
     }
 
     @Override
@@ -285,10 +296,7 @@ final class HttpRouter {
       reply.claim();
       route.handle(new RoutedRequest(head, target), reply);
     } catch (Exception e) {
-      LOG.atWarn()
-          .addKeyValue("target", SafeText.truncate(head.target(), QUOTED_CHARS_MAX))
-          .setCause(e)
-          .log("request failed unexpectedly");
+      reply.guard().report(e);
       reply.send(500, TEXT, utf8("Internal Server Error\n"));
     }
   }

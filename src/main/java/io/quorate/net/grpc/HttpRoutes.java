@@ -1,5 +1,6 @@
 package io.quorate.net.grpc;
 
+import io.quorate.platform.threads.ConnectionGuard;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,11 @@ public interface HttpRoutes {
 
   /** Takes the response. Only the first one is sent. Thread-safe. */
   interface Reply {
+    /** Other threads run the code of this request through it. */
+    default ConnectionGuard guard() {
+      return ConnectionGuard.detached();
+    }
+
     /** Sends a response. */
     default void send(int status, String contentType, byte[] body) {
       send(status, contentType, Map.of(), body);

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The calls that wait for something. While there are any, a sweep every {@link #SWEEP_MILLIS} tells
@@ -17,7 +15,6 @@ import org.slf4j.LoggerFactory;
 final class PendingCalls {
   static final long SWEEP_MILLIS = 50;
 
-  private static final Logger LOG = LoggerFactory.getLogger(PendingCalls.class);
   private static final int STRIPES = 16;
 
   /** A call in one of the lists. */
@@ -29,6 +26,9 @@ final class PendingCalls {
 
     /** Whether the call no longer waits. Then it is not, or will not stay, in a list. */
     abstract boolean isSettled();
+
+    /** The guard of its connection. */
+    abstract Executor guard();
 
     /** Whether only its handler has yet to finish. */
     boolean isAbandoned() {
@@ -120,11 +120,7 @@ final class PendingCalls {
   /** Tells every call the time. One that throws does not affect the others. */
   void sweep(long nowNanos) {
     for (Entry entry : all()) {
-      try {
-        entry.onTick(nowNanos);
-      } catch (RuntimeException e) {
-        LOG.warn("a pending call failed to check its deadline", e);
-      }
+      entry.guard().execute(() -> entry.onTick(nowNanos));
     }
   }
 

@@ -1,11 +1,16 @@
 package io.quorate.net.grpc;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.base.EtcdException;
 import io.quorate.net.http.ClientConnections;
 import io.quorate.net.http.RequestHead;
+import io.quorate.net.http.Responder;
 import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
+import io.quorate.platform.threads.ConnectionGuard;
+import io.quorate.platform.threads.Failures;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,9 +67,16 @@ public final class RequestContext {
   private final long deadlineNanos;
   private final Metadata metadata;
   private final StreamMemory memory;
+  private final ConnectionGuard guard;
   private final CallStages stages = new CallStages();
 
-  private RequestContext(String path, long deadlineNanos, Metadata source, StreamMemory memory) {
+  private RequestContext(
+      String path,
+      long deadlineNanos,
+      Metadata source,
+      StreamMemory memory,
+      ConnectionGuard guard) {
+    this.guard = guard;
     this.memory = memory;
     this.path = path;
     this.deadlineNanos = deadlineNanos;
@@ -72,8 +84,9 @@ public final class RequestContext {
   }
 
   /** The context of a request. */
-  static RequestContext of(RequestHead head, StreamMemory memory, long deadlineNanos) {
-    return new RequestContext(head.target(), deadlineNanos, new HeadMetadata(head), memory);
+  static RequestContext of(RequestHead head, Responder exchange, long deadlineNanos) {
+    return new RequestContext(
+        head.target(), deadlineNanos, new HeadMetadata(head), exchange.memory(), exchange.guard());
   }
 
   /** A context without a connection: for handlers that are called directly. */
@@ -92,7 +105,11 @@ public final class RequestContext {
     Map<String, String> byName = new TreeMap<>();
     metadata.forEach((name, value) -> byName.put(name.toLowerCase(Locale.ROOT), value));
     return new RequestContext(
-        path, NO_DEADLINE, new FixedMetadata(byName, peer), new StreamMemory(holder));
+        path,
+        NO_DEADLINE,
+        new FixedMetadata(byName, peer),
+        new StreamMemory(holder),
+        ConnectionGuard.detached());
   }
 
   /** The path of the call, {@code /package.Service/Method}. */
@@ -128,6 +145,20 @@ public final class RequestContext {
    */
   public HeapClaim claim(HeapUse use) {
     return memory.claim(use);
+  }
+
+  /** Other threads run the code of this call through it. */
+  public ConnectionGuard guard() {
+    return guard;
+  }
+
+  /** The error that ends this call after {@code failure}. Anything but a refusal is reported. */
+  public EtcdException failed(Throwable failure, boolean unary) {
+    Throwable cause = Failures.unwrap(failure);
+    if (!(cause instanceof EtcdException || cause instanceof InvalidProtocolBufferException)) {
+      guard.report(cause);
+    }
+    return GrpcResponses.statusOf(cause, unary);
   }
 
   /** Where the call spends its time. */

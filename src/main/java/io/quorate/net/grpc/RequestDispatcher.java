@@ -7,13 +7,10 @@ import io.quorate.net.http.HttpHandler;
 import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
-import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.threads.LinkageErrors;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The handler of all requests of a port; it dispatches RPCs to their methods and all else to the
@@ -25,8 +22,6 @@ final class RequestDispatcher implements HttpHandler {
 
   /** The state that all calls of a port share. */
   static final class ServerState {
-    private static final Logger LOG = FieldLogger.of(RequestDispatcher.class);
-
     private final GrpcLimits limits;
     private final PendingCalls pending;
     private final Set<StreamingServerCall> streams = ConcurrentHashMap.newKeySet();
@@ -63,13 +58,6 @@ final class RequestDispatcher implements HttpHandler {
     /** Ends every streaming call with a status. */
     void stopStreams() {
       streams.forEach(StreamingServerCall::stop);
-    }
-
-    void logUnexpected(String path, Throwable error) {
-      LinkageErrors.notice(error);
-      if (!(error instanceof com.google.protobuf.InvalidProtocolBufferException)) {
-        LOG.atWarn().addKeyValue("method", path).setCause(error).log("call failed unexpectedly");
-      }
     }
   }
 
@@ -155,8 +143,7 @@ final class RequestDispatcher implements HttpHandler {
     }
     RequestContext context;
     try {
-      context =
-          RequestContext.of(head, exchange.memory(), deadline(head.header(GrpcHeaders.TIMEOUT)));
+      context = RequestContext.of(head, exchange, deadline(head.header(GrpcHeaders.TIMEOUT)));
     } catch (EtcdException e) {
       return refuse(exchange, type, 400, e.code(), e.text());
     }

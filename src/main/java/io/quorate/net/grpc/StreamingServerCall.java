@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,10 +152,7 @@ final class StreamingServerCall extends PendingCalls.Entry
   }
 
   private void fail(Throwable error) {
-    EtcdException status = GrpcResponses.statusOf(error, false);
-    if (status != error) {
-      shared.logUnexpected(context.path(), error);
-    }
+    EtcdException status = context.failed(error, false);
     finish();
     out.close(status.code(), status.text());
   }
@@ -199,13 +197,8 @@ final class StreamingServerCall extends PendingCalls.Entry
 
   private void notifyCancelled() {
     StreamHandler open = handler;
-    if (open == null) {
-      return;
-    }
-    try {
-      open.onCancel();
-    } catch (RuntimeException e) {
-      shared.logUnexpected(context.path(), e);
+    if (open != null) {
+      context.guard().execute(open::onCancel);
     }
   }
 
@@ -231,6 +224,11 @@ final class StreamingServerCall extends PendingCalls.Entry
   }
 
   // ---- deadline and stop
+
+  @Override
+  Executor guard() {
+    return context.guard();
+  }
 
   @Override
   boolean isSettled() {

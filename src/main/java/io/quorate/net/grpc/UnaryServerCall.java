@@ -10,6 +10,7 @@ import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,7 +140,7 @@ final class UnaryServerCall extends PendingCalls.Entry
       doneCallback = null;
     }
     if (callback != null) {
-      callback.run();
+      context.guard().execute(callback);
     }
     return true;
   }
@@ -214,10 +215,7 @@ final class UnaryServerCall extends PendingCalls.Entry
 
   @Override
   public void fail(Throwable error) {
-    EtcdException status = GrpcResponses.statusOf(error, true);
-    if (status != error) {
-      shared.logUnexpected(context.path(), error);
-    }
+    EtcdException status = context.failed(error, true);
     fail(status.code(), status.text());
   }
 
@@ -248,6 +246,11 @@ final class UnaryServerCall extends PendingCalls.Entry
       }
     }
     action.run();
+  }
+
+  @Override
+  Executor guard() {
+    return context.guard();
   }
 
   @Override
@@ -333,7 +336,7 @@ final class UnaryServerCall extends PendingCalls.Entry
     parts = null;
     answered();
     if (callback != null) {
-      callback.run();
+      context.guard().execute(callback);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.net.http;
 
+import io.quorate.platform.threads.ConnectionGuard;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param ready the exchanges that have something to send
  * @param waiting the exchanges that wait for memory
  * @param memory counts what the connection holds
+ * @param guard closes the connection after a bug
  * @param peer the client's address and port
  * @param tls the TLS session, if there is one, once a request has arrived
  * @param policy what the port allows
@@ -20,6 +22,7 @@ record ConnectionContext(
     ReadyExchanges ready,
     WaitingExchanges waiting,
     ConnectionMemory memory,
+    ConnectionGuard guard,
     String peer,
     Supplier<@Nullable SSLSession> tls,
     ConnectionPolicy policy) {}

@@ -2,6 +2,7 @@ package io.quorate.net.http;
 
 import io.quorate.net.tls.TlsContext;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -56,6 +57,11 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
     /** A connection was closed. */
     void closed(Control control);
+
+    /** Whether the port has begun to stop. */
+    default boolean isStopping() {
+      return false;
+    }
   }
 
   /** Ends a connection from outside. */
@@ -131,8 +137,10 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
   }
 
   private final class Logic extends TimerGraphStageLogic implements CodecChannel.Socket {
-    private final AsyncCallback<Signal> signals = createAsyncCallback(this::onSignal);
+    private final AsyncCallback<Signal> signals = createAsyncCallback(this::guardedSignal);
     private final Control control = new Control(signals);
+    private final ConnectionGuard guard =
+        new ConnectionGuard(remote, this::abandon, registry::isStopping);
     private final ConnectionMemory memory = clients.open(remote, control::shutDown, control::abort);
     private final WaitingExchanges waiting = new WaitingExchanges(memory);
     private final ReadyExchanges ready = new ReadyExchanges(() -> signals.invoke(Signal.READY));
@@ -147,7 +155,8 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
           new CodecChannel(
               this,
               new ProtocolSelector(
-                  new ConnectionContext(handler, ready, waiting, memory, remote, tls, policy)));
+                  new ConnectionContext(
+                      handler, ready, waiting, memory, guard, remote, tls, policy)));
       setHandlers(in, out, new Handler());
     }
 
@@ -182,6 +191,16 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
       memory.sent(bytes.size());
       push(out, bytes);
       hasWritten = true;
+    }
+
+    /** Closes the connection after a bug, which may have kept its calls from releasing memory. */
+    private void abandon() {
+      control.abort();
+      memory.holder().writeOff();
+    }
+
+    private void guardedSignal(Signal signal) {
+      guard.execute(() -> onSignal(signal));
     }
 
     private void onSignal(Signal signal) {
@@ -255,6 +274,10 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
     @Override
     public void onTimer(Object key) {
+      guard.execute(() -> onDue(key));
+    }
+
+    private void onDue(Object key) {
       if (key == Timer.RETRY) {
         ready.suppressWakeups();
         waiting.retry(System.nanoTime());
@@ -295,6 +318,10 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     private final class Handler extends AbstractInOutHandler {
       @Override
       public void onPush() {
+        guard.execute(this::receive);
+      }
+
+      private void receive() {
         isSilent = false;
         isPinged = false;
 
@@ -307,11 +334,15 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
 
       @Override
       public void onPull() {
-        sendAndRead();
+        guard.execute(Logic.this::sendAndRead);
       }
 
       @Override
       public void onUpstreamFinish() {
+        guard.execute(this::endInput);
+      }
+
+      private void endInput() {
         HttpConnection connection = channel.connection();
         if (connection == null) {
           completeStage();

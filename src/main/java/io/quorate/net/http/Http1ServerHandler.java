@@ -296,6 +296,7 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
 
   @Override
   public void exceptionCaught(ChannelHandlerContext at, Throwable cause) {
+    context.guard().reportOfCodec(cause);
     var unused = at.close();
   }
 }

@@ -184,6 +184,12 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     headersLimits.maxHeaderListSize(HEADER_LIST_BYTES_MAX, HEADER_BLOCK_BYTES_MAX);
   }
 
+  @Override
+  public void onError(ChannelHandlerContext at, boolean outbound, Throwable cause) {
+    context.guard().reportOfCodec(cause);
+    super.onError(at, outbound, cause);
+  }
+
   /**
    * Ends a stream that did something wrong. If its headers were malformed, Netty does not know the
    * stream yet, and would take its next frame for an error of the connection. So it is opened

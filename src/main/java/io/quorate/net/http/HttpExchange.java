@@ -6,13 +6,12 @@ import io.netty.channel.ChannelFuture;
 import io.quorate.base.Heap;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A request and its response. Handlers answer with {@link #respond} or {@link #stream}, from any
@@ -33,8 +32,6 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
 
   /** The heap memory of unread data besides its bytes, rounded up. */
   private static final int UNREAD_OVERHEAD_BYTES = 128;
-
-  private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
 
   private sealed interface Response permits Whole, Streamed {}
 
@@ -58,6 +55,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   private final ReadyExchanges ready;
   private final WaitingExchanges waiting;
   private final ConnectionMemory connectionMemory;
+  private final ConnectionGuard guard;
   private final StreamMemory memory;
 
   private final AtomicReference<@Nullable Response> response = new AtomicReference<>();
@@ -79,6 +77,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
     this.ready = context.ready();
     this.waiting = context.waiting();
     this.connectionMemory = context.memory();
+    this.guard = context.guard();
     this.memory = new StreamMemory(connectionMemory.holder());
   }
 
@@ -89,6 +88,11 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   @Override
   public final StreamMemory memory() {
     return memory;
+  }
+
+  @Override
+  public final ConnectionGuard guard() {
+    return guard;
   }
 
   @Override
@@ -135,7 +139,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   final void begin(HttpHandler handler, RequestHead head) {
     try {
       reader = handler.handle(head, this);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       fail(e);
     }
     if (over) {
@@ -197,7 +201,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
     }
     try {
       reader.onData(array, offset, length);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       fail(e);
     }
   }
@@ -277,7 +281,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
     }
     try {
       reader.onEnd();
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       fail(e);
     }
   }
@@ -292,9 +296,11 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
     return !requestEnded || reader.endsWithInput();
   }
 
-  private void fail(RuntimeException error) {
-    LOG.warn("a request failed unexpectedly", error);
-    reset();
+  private void fail(Throwable failure) {
+    guard.report(failure);
+    if (!guard.hasFailed()) {
+      reset();
+    }
   }
 
   // ---- the response
@@ -302,12 +308,12 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   /** There is something to send, or the request may continue. */
   final void onReady() {
     Response answer = response.get();
-    if (over || answer == null) {
+    if (over || answer == null || guard.hasFailed()) {
       return;
     }
     try {
       send(answer);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       fail(e);
     }
   }
@@ -356,7 +362,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   }
 
   private void sendParts(ResponseBody body) {
-    while (!ended && !over) {
+    while (!ended && !over && !guard.hasFailed()) {
       if (body.isAborted()) {
         reset();
         return;
@@ -404,11 +410,11 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
       unreadClaim.close();
       waiting.remove(this);
     }
-    reader.onCancel();
+    guard.execute(reader::onCancel);
     reader = RequestReader.IGNORE;
     if (response.getAndUpdate(sent -> sent == null ? null : DISCARDED)
         instanceof Streamed streamed) {
-      streamed.body().cancel();
+      guard.execute(streamed.body()::cancel);
     }
     memory.close();
     if (partialMessage != null) {

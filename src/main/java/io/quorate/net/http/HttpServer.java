@@ -69,6 +69,11 @@ public final class HttpServer {
       open.remove(control);
     }
 
+    @Override
+    public boolean isStopping() {
+      return isStopping;
+    }
+
     private void shutDown() {
       isStopping = true;
       open.forEach(ConnectionStage.Control::shutDown);

@@ -1,5 +1,6 @@
 package io.quorate.net.http;
 
+import io.quorate.platform.threads.ConnectionGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 public interface Responder {
   /** The memory that the response holds. */
   StreamMemory memory();
+
+  /** The guard of the connection. */
+  ConnectionGuard guard();
 
   /**
    * Holds one message of the request after the other until it is complete. For the reader of the

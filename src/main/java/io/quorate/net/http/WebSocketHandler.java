@@ -148,6 +148,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    context.guard().reportOfCodec(cause);
     var unused = ctx.close();
   }
 }

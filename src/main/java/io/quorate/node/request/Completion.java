@@ -2,6 +2,7 @@ package io.quorate.node.request;
 
 import io.quorate.base.EtcdException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * Receives the outcome of a request to the member. Exactly one of {@link #done} and {@link #failed}
@@ -21,6 +22,26 @@ public interface Completion<T> {
    * says which.
    */
   void failed(EtcdException error);
+
+  /** This completion, called through {@code guard}, which runs a task on the calling thread. */
+  default Completion<T> guardedBy(Executor guard) {
+    return new Completion<>() {
+      @Override
+      public void committed() {
+        guard.execute(Completion.this::committed);
+      }
+
+      @Override
+      public void done(T result) {
+        guard.execute(() -> Completion.this.done(result));
+      }
+
+      @Override
+      public void failed(EtcdException error) {
+        guard.execute(() -> Completion.this.failed(error));
+      }
+    };
+  }
 
   /** A completion that completes {@code future}. */
   static <T> Completion<T> of(CompletableFuture<T> future) {

@@ -15,6 +15,13 @@ final class Balances {
     values.addAndGet(USES + use.kind.ordinal(), amount);
   }
 
+  /** Sets the number of {@code use} to zero, and returns what it was. */
+  long clear(HeapUse use) {
+    long amount = values.getAndSet(use.ordinal(), 0);
+    values.addAndGet(USES + use.kind.ordinal(), -amount);
+    return amount;
+  }
+
   long of(HeapUse use) {
     return values.get(use.ordinal());
   }

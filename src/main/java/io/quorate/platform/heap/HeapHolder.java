@@ -7,6 +7,7 @@ package io.quorate.platform.heap;
 public final class HeapHolder {
   final HeapAccount account;
   final Balances held = new Balances();
+  private volatile boolean isWrittenOff;
 
   HeapHolder(HeapAccount account) {
     this.account = account;
@@ -42,8 +43,23 @@ public final class HeapHolder {
     return held.of(HeapUse.Kind.TRANSIENT);
   }
 
+  /** Stops counting its claims, after a failure that may have left some of them open for ever. */
+  public void writeOff() {
+    isWrittenOff = true;
+    for (HeapUse use : HeapUse.values()) {
+      clear(use);
+    }
+  }
+
   void add(HeapUse use, long bytes) {
     held.add(use, bytes);
     account.used.add(use, bytes);
+    if (isWrittenOff) {
+      clear(use);
+    }
+  }
+
+  private void clear(HeapUse use) {
+    account.used.add(use, -held.clear(use));
   }
 }

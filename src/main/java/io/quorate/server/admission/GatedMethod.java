@@ -48,7 +48,7 @@ record GatedMethod(Rpc rpc, UnaryHandler next, Gate gate, IntToLongFunction cost
             context.stages().enter(Stage.PROCESSING);
             try {
               begin(occupied, context, copy, 0, length, reply);
-            } catch (Exception e) {
+            } catch (Exception | Error e) {
               reply.fail(e);
             }
           }
@@ -69,7 +69,7 @@ record GatedMethod(Rpc rpc, UnaryHandler next, Gate gate, IntToLongFunction cost
       throws Exception {
     try {
       next.call(context, array, offset, length, reply);
-    } catch (Exception e) {
+    } catch (Exception | Error e) {
       gate.leave(occupied);
       throw e;
     }

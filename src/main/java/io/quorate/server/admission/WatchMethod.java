@@ -134,8 +134,8 @@ record WatchMethod(StreamMethod next, Gate gate, Flows flows) implements StreamM
           handler.onHalfClose();
         }
         out.resumeRequests();
-      } catch (Exception e) {
-        out.close(e);
+      } catch (Exception | Error e) {
+        out.close(context.failed(e, false));
         handler.onCancel();
       }
       waiting.clear();

@@ -76,6 +76,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
       context.stages().enter(Stage.READ_INDEX);
       whenApplied(
           rpc,
+          context,
           () -> {
             context.stages().enter(Stage.PROCESSING);
             try {
@@ -99,6 +100,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
       WaitingStream waiting = new WaitingStream(out, context.claim(HeapUse.REQUESTS));
       whenApplied(
           rpc,
+          context,
           () -> waiting.open(next, context),
           refusal -> {
             out.close(refusal);
@@ -110,7 +112,8 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
   }
 
   /** Runs {@code then} once every write is applied here that was answered until now. */
-  private void whenApplied(Rpc rpc, Runnable then, Consumer<EtcdException> otherwise) {
+  private void whenApplied(
+      Rpc rpc, RequestContext context, Runnable then, Consumer<EtcdException> otherwise) {
     requests.readIndex(
         new Completion<ReadConfirmed>() {
           @Override
@@ -129,7 +132,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
                   new EtcdException(EtcdError.Code.UNAVAILABLE, MemberState.NOT_CAUGHT_UP));
             }
           }
-        });
+        }.guardedBy(context.guard()));
   }
 
   /**
@@ -167,7 +170,7 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
         }
         out.resumeRequests();
       } catch (Exception e) {
-        out.close(e);
+        out.close(context.failed(e, false));
         onCancel();
       }
       forget();

@@ -8,6 +8,7 @@ import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
 import io.quorate.net.http.StreamMemory;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,11 @@ record JsonResponder(Responder out, MessageType type, boolean isStream) implemen
   @Override
   public StreamMemory memory() {
     return out.memory();
+  }
+
+  @Override
+  public ConnectionGuard guard() {
+    return out.guard();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
 import io.quorate.net.http.StreamMemory;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -41,6 +42,11 @@ final class WebResponder implements Responder {
   @Override
   public StreamMemory memory() {
     return out.memory();
+  }
+
+  @Override
+  public ConnectionGuard guard() {
+    return out.guard();
   }
 
   @Override

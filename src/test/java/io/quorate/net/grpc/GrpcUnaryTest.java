@@ -13,6 +13,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.net.http.ConnectionPolicy;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.InternalErrorCheck;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,6 +159,7 @@ class GrpcUnaryTest {
   }
 
   @Test
+  @InternalErrorCheck.Expected
   void reportsFailuresOfHandlersAndMalformedMessages() {
     assertThat(TestCall.unary(channel, "t.T/Throw", random(1)).status().getCode())
         .isEqualTo(Status.Code.INTERNAL);

@@ -2,6 +2,7 @@ package io.quorate.net.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testkit.InternalErrorCheck;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
@@ -99,6 +100,7 @@ class HttpRouterTest {
 
   @ParameterizedTest
   @EnumSource(Version.class)
+  @InternalErrorCheck.Expected
   void refusesLargeBodiesAndSurvivesFaults(Version version) throws Exception {
     byte[] large = new byte[GrpcLimits.defaults().httpBodyBytesMax() + 1];
     assertThat(send(version, request("/echo").POST(BodyPublishers.ofByteArray(large))).statusCode())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.net.grpc.RawHttp2.Response;
+import io.quorate.testkit.InternalErrorCheck;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -144,10 +145,6 @@ class NeighborCallsTest {
             "reset 3",
             client -> client.headers(false, "/t.T/Talk").frame(WINDOW_UPDATE, 0, overflow)),
         call(
-            "a response that fails",
-            "reset 2",
-            client -> client.headers(false, "/t.T/Fail").data(true, MESSAGE)),
-        call(
             "a reset in the middle of a message",
             "",
             client ->
@@ -194,6 +191,13 @@ class NeighborCallsTest {
       Response next = client.on(9_001).headers(false, "/t.T/Echo").data(true, MESSAGE).response();
       assertThat(next.get("grpc-status")).isEqualTo("0");
     }
+  }
+
+  @Test
+  @InternalErrorCheck.Expected
+  void aResponseThatFailsIsResetAloneAndItsNeighborsGoOn() throws Exception {
+    anOddCallIsAnsweredAloneAndItsNeighborsGoOn(
+        "", "reset 2", client -> client.headers(false, "/t.T/Fail").data(true, MESSAGE));
   }
 
   @Test

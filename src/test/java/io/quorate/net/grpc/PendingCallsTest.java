@@ -2,8 +2,11 @@ package io.quorate.net.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.platform.threads.ConnectionGuard;
+import io.quorate.testkit.InternalErrorCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 
 class PendingCallsTest {
@@ -13,6 +16,11 @@ class PendingCallsTest {
 
   private final class Call extends PendingCalls.Entry {
     private boolean settled;
+
+    @Override
+    Executor guard() {
+      return ConnectionGuard.detached();
+    }
 
     @Override
     boolean isSettled() {
@@ -62,6 +70,7 @@ class PendingCallsTest {
   }
 
   @Test
+  @InternalErrorCheck.Expected
   void aCallThatThrowsDoesNotAffectOthers() {
     calls.add(new Call());
     calls.add(new Call());

@@ -10,6 +10,7 @@ import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
 import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapHolder;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,11 @@ class StreamingServerCallTest {
 
   private record Unanswered(StreamMemory memory, PartialMessage partialMessage)
       implements Responder {
+    @Override
+    public ConnectionGuard guard() {
+      return ConnectionGuard.detached();
+    }
+
     @Override
     public boolean respond(HeaderFields head, BodyPart body, HeaderFields trailers) {
       return false;

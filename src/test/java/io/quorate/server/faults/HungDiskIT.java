@@ -16,6 +16,7 @@ import io.quorate.proto.etcd.LockRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
+import io.quorate.testkit.InternalErrorCheck;
 import io.quorate.testkit.Programs;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
@@ -62,6 +63,7 @@ class HungDiskIT {
             .until(() -> ofHung.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v")).hasHeader());
         assertThat(isWaiting(other)).isTrue();
       }
+      cluster.members().forEach(member -> InternalErrorCheck.assertNoneIn(member.logFile()));
     }
   }
 

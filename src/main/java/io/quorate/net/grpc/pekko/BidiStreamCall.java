@@ -89,7 +89,7 @@ final class BidiStreamCall extends StreamingCall {
           requests
               .next()
               .thenCompose(request -> request.isPresent() ? answer(request.get()) : close(OK))
-              .exceptionallyCompose(failure -> close(GrpcStatus.of(failure, false)));
+              .exceptionallyCompose(this::fail);
       if (!answered.isDone()) {
         var unused = answered.thenRun(this::serve);
         return;

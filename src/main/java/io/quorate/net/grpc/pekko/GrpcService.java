@@ -87,21 +87,21 @@ public final class GrpcService<S> {
     String service = description.name();
     for (MethodDescriptor each : methods()) {
       String name = each.getName();
-      var mapper = Statuses.mapper("/" + service + "/" + name, !each.isServerStreaming());
+      boolean isUnary = !each.isServerStreaming();
       if (each.isClientStreaming()) {
         GrpcService<?> unary = Objects.requireNonNull(exchange, name);
-        HandledMethod method = unary.handled(unary.methods().get(0), mapper, system);
+        HandledMethod method = unary.handled(unary.methods().get(0), isUnary, system);
         table.bidiStream(
             service,
             name,
             (context, out) ->
                 BidiStreamCall.open(method, context, out, 0, BidiStreamCall.BATCH_MAX));
       } else if (each.isServerStreaming()) {
-        table.serverStream(service, name, streaming(handled(each, mapper, system), system));
+        table.serverStream(service, name, streaming(handled(each, isUnary, system), system));
       } else if (waiting.contains(name)) {
-        table.waitingUnary(service, name, handled(each, mapper, system));
+        table.waitingUnary(service, name, handled(each, isUnary, system));
       } else {
-        table.unary(service, name, handled(each, mapper, system));
+        table.unary(service, name, handled(each, isUnary, system));
       }
     }
   }
@@ -112,16 +112,19 @@ public final class GrpcService<S> {
     return description.descriptor().findServiceByName(simpleName).getMethods();
   }
 
-  @SuppressWarnings("deprecation") // The generated handlers take this type of function.
   private HandledMethod handled(
-      MethodDescriptor method,
-      Function<ActorSystem, Function<Throwable, Trailers>> mapper,
-      ClassicActorSystemProvider system) {
+      MethodDescriptor method, boolean isUnary, ClassicActorSystemProvider system) {
     String service = description.name();
     Materializer materializer = SystemMaterializer.get(system).materializer();
     return new HandledMethod(
         "/" + service + "/" + method.getName(),
-        call -> factory.partial(implementation.of(call), service, materializer, mapper, system));
+        call ->
+            factory.partial(
+                implementation.of(call),
+                service,
+                materializer,
+                Statuses.mapper(call, isUnary),
+                system));
   }
 
   private StreamMethod streaming(HandledMethod method, ClassicActorSystemProvider system) {

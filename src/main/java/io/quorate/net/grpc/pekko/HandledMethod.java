@@ -42,7 +42,9 @@ final class HandledMethod implements UnaryHandler {
   @Override
   public void call(RequestContext context, byte[] array, int offset, int length, UnaryReply reply) {
     UnaryCall call = new UnaryCall(context, length, reply);
-    handle(call, array, offset, length).whenComplete(call::respond);
+    handle(call, array, offset, length)
+        .whenComplete(
+            (response, failure) -> context.guard().execute(() -> call.respond(response, failure)));
   }
 
   /** Passes one request to the handler of {@code call}, on this thread. */

@@ -46,7 +46,8 @@ public final class Reflection {
     for (String name : NAMES) {
       HandledMethod method =
           new HandledMethod(
-              "/" + name + "/" + METHOD, call -> request -> answer(name, (HttpRequest) request));
+              "/" + name + "/" + METHOD,
+              call -> request -> answer(name, call, (HttpRequest) request));
       table.bidiStream(name, METHOD, (context, out) -> open(method, context, out));
     }
   }
@@ -61,9 +62,9 @@ public final class Reflection {
    * Streams one request through the handler, and returns the response as that of a unary call. That
    * happens on the dispatcher, so that a burst of requests does not delay other connections.
    */
-  private CompletionStage<HttpResponse> answer(String name, HttpRequest request) {
+  private CompletionStage<HttpResponse> answer(String name, Call call, HttpRequest request) {
     return CompletableFuture.completedFuture(request)
-        .thenComposeAsync(each -> handle(name, each), system.classicSystem().dispatcher())
+        .thenComposeAsync(each -> handle(name, call, each), system.classicSystem().dispatcher())
         .thenCompose(this::firstMessage);
   }
 
@@ -85,10 +86,10 @@ public final class Reflection {
         .withEntity(ContentTypes.APPLICATION_GRPC_PROTO, first.data());
   }
 
-  private CompletionStage<HttpResponse> handle(String name, HttpRequest request) {
+  private CompletionStage<HttpResponse> handle(String name, Call call, HttpRequest request) {
     var mapper =
         org.apache.pekko.grpc.javadsl.package$.MODULE$.scalaAnonymousPartialFunction(
-            Statuses.mapper(name, false));
+            Statuses.mapper(call, false));
     CompletableFuture<HttpResponse> response = new CompletableFuture<>();
     ServerReflectionHandler.partial(implementation(), name, mapper, system)
         .apply(request)

@@ -55,12 +55,12 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
           new AbstractInHandler() {
             @Override
             public void onPush() {
-              send(grab(in));
+              call.context().guard().execute(() -> send(grab(in)));
             }
 
             @Override
             public void onUpstreamFailure(Throwable failure) {
-              call.close(GrpcStatus.of(failure, false));
+              call.fail(failure);
               completeStage();
             }
           });

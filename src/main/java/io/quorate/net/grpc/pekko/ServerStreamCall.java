@@ -60,7 +60,7 @@ final class ServerStreamCall extends StreamingCall {
         .thenAcceptAsync(response -> send(response, onStopped), dispatcher)
         .exceptionally(
             failure -> {
-              out.close(failure);
+              fail(failure);
               onStopped.run();
               return null;
             });

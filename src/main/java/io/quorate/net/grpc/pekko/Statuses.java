@@ -5,34 +5,30 @@ import io.grpc.Status;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.GrpcStatus;
-import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.threads.Failures;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.grpc.Trailers;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.japi.Function;
-import org.slf4j.Logger;
 
 /** The exception mapper of the handlers, which keeps etcd's codes and texts, and its inverse. */
 final class Statuses {
-  private static final Logger LOG = FieldLogger.of(Statuses.class);
-
   private Statuses() {}
 
-  /** The mapper for a method; grpc-go has different texts for unary and streaming ones. */
+  /** The mapper for a call; grpc-go has different texts for unary and streaming ones. */
   @SuppressWarnings("deprecation") // The generated handlers take this type of function.
-  static Function<ActorSystem, Function<Throwable, Trailers>> mapper(String path, boolean unary) {
-    Function<Throwable, Trailers> mapper = failure -> trailers(path, failure, unary);
+  static Function<ActorSystem, Function<Throwable, Trailers>> mapper(Call call, boolean unary) {
+    Function<Throwable, Trailers> mapper = failure -> trailers(call, failure, unary);
     return system -> mapper;
   }
 
-  private static Trailers trailers(String path, Throwable failure, boolean unary) {
+  private static Trailers trailers(Call call, Throwable failure, boolean unary) {
     Throwable cause = Failures.unwrap(failure);
     GrpcStatus status;
     if (cause instanceof EtcdException || cause instanceof InvalidProtocolBufferException) {
       status = GrpcStatus.of(cause, unary);
     } else {
-      LOG.atWarn().addKeyValue("method", path).setCause(cause).log("call failed unexpectedly");
+      call.context().guard().report(cause);
       status = new GrpcStatus(EtcdError.Code.UNKNOWN, String.valueOf(cause.getMessage()));
     }
     // Pekko gRPC decodes a description before it encodes it, which would garble a percent sign.

@@ -1,5 +1,6 @@
 package io.quorate.net.grpc.pekko;
 
+import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
@@ -36,6 +37,12 @@ abstract sealed class StreamingCall implements Call, StreamHandler
     return over;
   }
 
+  /** Ends the call because of {@code failure}. */
+  final CompletionStage<Void> fail(Throwable failure) {
+    EtcdException status = context.failed(failure, false);
+    return close(new GrpcStatus(status.code(), status.text()));
+  }
+
   @Override
   public final void onCancel() {
     over.complete(null);
@@ -53,7 +60,7 @@ abstract sealed class StreamingCall implements Call, StreamHandler
 
   @Override
   public final void onDone(Runnable action) {
-    var unused = over.thenRun(action);
+    var unused = over.thenRunAsync(action, context.guard());
   }
 
   @Override

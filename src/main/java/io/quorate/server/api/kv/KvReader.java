@@ -112,7 +112,7 @@ final class KvReader {
               public void failed(EtcdException error) {
                 reply.fail(error);
               }
-            });
+            }.guardedBy(reply.guard()));
   }
 
   private void execute(KvReply<?> reply, Read read) {
@@ -128,8 +128,8 @@ final class KvReader {
       reply.fail(refusal);
     } catch (RuntimeException failure) {
       reservation.close();
+      reply.guard().report(failure);
       reply.fail(new EtcdException(EtcdError.Code.INTERNAL, "etcdserver: " + failure));
-      throw failure;
     }
   }
 

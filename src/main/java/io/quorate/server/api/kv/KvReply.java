@@ -9,6 +9,7 @@ import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
+import io.quorate.platform.threads.ConnectionGuard;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -38,6 +39,11 @@ final class KvReply<T extends Message> {
   /** An empty claim for the memory of the response. */
   HeapClaim claim() {
     return call.context().holder().claim(HeapUse.RESPONSES);
+  }
+
+  /** The guard of the connection. */
+  ConnectionGuard guard() {
+    return call.context().guard();
   }
 
   /** What the service returns to the handler. */

@@ -119,12 +119,13 @@ public final class KvService implements KV {
   public Source<RangeStreamResponse, NotUsed> rangeStream(RangeRequest request) {
     KvOp.Range range = RangeChunks.checked(KvRequests.range(request));
     return new RangeChunks(access(range), responses, range, shared.requestBytesMax())
-        .source(request.getSerializable());
+        .source(request.getSerializable(), call.context());
   }
 
   /** The store, as far as the client may read it for {@code op}. */
   private ReadAccess access(KvOp op) {
     return node.readAccess(call.context().holder())
+        .guardedBy(call.context().guard())
         .subjectTo(shared.authenticator().permission(call.context(), op));
   }
 
@@ -201,7 +202,13 @@ public final class KvService implements KV {
     }
     reply.enter(Stage.CONSENSUS);
     StateMachineCommand command = new StateMachineCommand.Write(op);
-    node.requests().propose(client, command, responder, call.context().holder(), responder);
+    node.requests()
+        .propose(
+            client,
+            command,
+            responder,
+            call.context().holder(),
+            responder.guardedBy(call.context().guard()));
     if (deletion == null) {
       call.releaseRequest();
     }

@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.proto.etcd.RangeResponse;
@@ -67,14 +68,14 @@ final class RangeChunks {
   }
 
   /** The chunks. The source reads the store, so it needs a dispatcher that may block. */
-  Source<RangeStreamResponse, NotUsed> source(boolean serializable) {
+  Source<RangeStreamResponse, NotUsed> source(boolean serializable, RequestContext context) {
     access.metrics().rangeRead();
     Source<RangeStreamResponse, NotUsed> chunks =
         Source.unfold(
             NotUsed.notUsed(),
             unused ->
                 Optional.ofNullable(remaining)
-                    .map(this::next)
+                    .map(range -> guardedNext(range, context))
                     .map(chunk -> RangeStreamResponse.newBuilder().setRangeResponse(chunk).build())
                     .map(chunk -> Pair.create(unused, chunk)));
     // The other ways to join two sources read a chunk ahead.
@@ -83,6 +84,15 @@ final class RangeChunks {
         : Source.completionStage(access.requests().readIndex())
             .<RangeStreamResponse>mapConcat(confirmed -> List.of())
             .concatLazy(chunks);
+  }
+
+  /** Pekko Streams would end the process on some errors. */
+  private RangeResponse guardedNext(KvOp.Range range, RequestContext context) {
+    try {
+      return next(range);
+    } catch (Error error) {
+      throw context.failed(error, false);
+    }
   }
 
   /** Reads a chunk. The last one also has the header, {@code more} and the count. */

@@ -5,10 +5,11 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.watch.Delivery;
 import io.quorate.core.watch.WatchSink;
 import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
 import io.quorate.platform.heap.HeapClaim;
-import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
+import io.quorate.platform.threads.ConnectionGuard;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayDeque;
@@ -52,6 +53,7 @@ final class WatchResponseSender implements WatchSink {
   private final LongUnaryOperator budgetBytes;
   private final LongSupplier responseBytes;
   private final Hub hub;
+  private final ConnectionGuard guard;
   private final ArrayDeque<Waiting> overflow = new ArrayDeque<>();
   private final HeapClaim overflowClaim;
   private final HeapClaim watches;
@@ -73,10 +75,11 @@ final class WatchResponseSender implements WatchSink {
       LongUnaryOperator budgetBytes,
       LongSupplier responseBytes,
       Hub hub,
-      HeapHolder holder) {
+      RequestContext context) {
+    this.guard = context.guard();
     this.out = out;
-    this.watches = holder.claim(HeapUse.WATCHES);
-    this.overflowClaim = holder.claim(HeapUse.RESPONSES);
+    this.watches = context.holder().claim(HeapUse.WATCHES);
+    this.overflowClaim = context.holder().claim(HeapUse.RESPONSES);
     this.encoder = encoder;
     this.settings = settings;
     this.budgetBytes = budgetBytes;
@@ -101,8 +104,7 @@ final class WatchResponseSender implements WatchSink {
       waiting = true;
     }
     if (wait) {
-      out.pauseRequests();
-      out.onWritable(budget / 2, this::onWritable);
+      guard.execute(this::awaitRoom);
     }
     return 0;
   }
@@ -114,6 +116,13 @@ final class WatchResponseSender implements WatchSink {
 
   @Override
   public void send(Delivery delivery) {
+    // After a failure, a later response would let the client miss events.
+    if (!guard.hasFailed()) {
+      guard.execute(() -> encodeAndOffer(delivery));
+    }
+  }
+
+  private void encodeAndOffer(Delivery delivery) {
     if (delivery instanceof Delivery.Events events) {
       MvccKeyValue sample = events.events().get(0).kv();
       long average = eventBytes;
@@ -170,9 +179,13 @@ final class WatchResponseSender implements WatchSink {
       }
     }
     if (wait) {
-      out.pauseRequests();
-      out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
+      awaitRoom();
     }
+  }
+
+  private void awaitRoom() {
+    out.pauseRequests();
+    out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
   }
 
   private boolean isQueued(Waiting response) {
@@ -212,7 +225,7 @@ final class WatchResponseSender implements WatchSink {
               if (last == null) {
                 onSentFromStore();
               } else {
-                hub.undelivered(stored, last, this::onSentFromStore);
+                hub.undelivered(stored, last, () -> guard.execute(this::onSentFromStore));
               }
             });
   }

@@ -122,16 +122,12 @@ public final class WatchService implements StreamMethod {
         context.metadata(CertificateLogin.GATEWAY_HEADER) == null
             ? FramedMessage.MESSAGE_BYTES_MAX
             : MemoryLimits.CHUNK_BYTES;
-    var settings = new StoredEventsSender.Settings(access, facts, requestBytesMax, messageBytesMax);
+    var settings =
+        new StoredEventsSender.Settings(
+            access.guardedBy(context.guard()), facts, requestBytesMax, messageBytesMax);
     WatchResponseSender sender =
         new WatchResponseSender(
-            out,
-            encoder,
-            settings,
-            this::shareBytes,
-            this::responseBytes,
-            hubOf(id),
-            context.holder());
+            out, encoder, settings, this::shareBytes, this::responseBytes, hubOf(id), context);
     actor.tell(new WatchActor.Open(id, sender));
     return new Stream(context, id, out, sender, state);
   }

@@ -62,14 +62,17 @@ final class HttpReplies {
 
   /** Sends the result of {@code stage} by {@code answer}, or the reason why it failed. */
   static <T> void answer(Reply reply, CompletionStage<T> stage, Consumer<T> answer) {
-    stage.whenComplete(
+    stage.whenCompleteAsync(
         (result, failure) -> {
           if (failure == null) {
             answer.accept(result);
+          } else if (Failures.unwrap(failure) instanceof Error error) {
+            throw error;
           } else {
             unavailable(reply, String.valueOf(Failures.unwrap(failure).getMessage()));
           }
-        });
+        },
+        reply.guard());
   }
 
   private static byte[] utf8(String text) {

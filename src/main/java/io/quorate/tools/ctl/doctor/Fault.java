@@ -23,6 +23,7 @@ enum Fault {
   DISK_NEARLY_FULL("DiskNearlyFull", "runbook.md#quoratedisknearlyfull"),
   HEAP_NEARLY_FULL("QuorateHeapNearlyFull"),
   CALLS_REFUSED("QuorateCallsRefused"),
+  INTERNAL_ERRORS("QuorateInternalErrors"),
   CERTIFICATE_EXPIRING("QuorateCertificateExpiring"),
   AUDIT_LINES_DROPPED("QuorateAuditLinesDropped"),
   BACKUP_TOO_OLD("QuorateBackupTooOld"),

@@ -51,6 +51,11 @@ record MemberChecks(Up member, Findings findings) {
     checkHeap();
     checkRefusals();
     checkCounter(
+        Fault.INTERNAL_ERRORS,
+        "quorate_internal_errors_total",
+        "met # internal errors while serving clients",
+        "Report a bug, with the stack trace from its log.");
+    checkCounter(
         Fault.AUDIT_LINES_DROPPED,
         "quorate_audit_dropped_lines_total",
         "dropped # lines of its audit log",

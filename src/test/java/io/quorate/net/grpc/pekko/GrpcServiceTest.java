@@ -38,6 +38,7 @@ import io.quorate.proto.health.HealthListResponse;
 import io.quorate.proto.own.Renewal;
 import io.quorate.proto.own.RenewalHandlerFactory;
 import io.quorate.server.api.FakeResponseStream;
+import io.quorate.testkit.InternalErrorCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -212,6 +213,7 @@ class GrpcServiceTest {
   }
 
   @Test
+  @InternalErrorCheck.Expected
   void errorsKeepTheirCodesAndTexts() {
     assertThat(text(grant(REFUSED).status())).isEqualTo("NOT_FOUND 100% %41 + ä\n");
     assertThat(text(grant(BROKEN).status())).isEqualTo("UNKNOWN no disk");

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.core.watch.Delivery;
-import io.quorate.platform.heap.HeapHolder;
+import io.quorate.net.grpc.RequestContext;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.FakeMemberFacts;
 import io.quorate.server.api.FakeResponseStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class WatchResponseSenderTest {
@@ -39,7 +40,7 @@ class WatchResponseSenderTest {
             eventBytes -> 0,
             () -> QUEUE_BYTES,
             new IdleHub(),
-            HeapHolder.unlimited());
+            RequestContext.of("", Map.of()));
     sender.send(new Delivery.Refused(1, "x".repeat(QUEUE_BYTES)));
     sender.send(new Delivery.Created(1, 2));
     out.bytesMax = 2 * QUEUE_BYTES; // There is room before the sender is woken.

@@ -11,6 +11,7 @@ import io.quorate.core.watch.FakeHistory;
 import io.quorate.core.watch.RevisionEvents;
 import io.quorate.core.watch.WatchLimits;
 import io.quorate.core.watch.WatchStats;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
@@ -28,6 +29,7 @@ import io.quorate.server.api.FakeMemberFacts;
 import io.quorate.server.api.FakeResponseStream;
 import io.quorate.server.api.RequireLeaderInterceptor;
 import io.quorate.server.api.common.ResponseHeaderCodec;
+import io.quorate.testkit.InternalErrorCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchServiceTest {
   /** No revision of these tests is so large that it is sent from the store. */
-  private static final ReadAccess NO_STORE = null;
+  private static final ReadAccess NO_STORE = new ReadAccess(null, null, null, null, null, null);
 
   private static final RequestContext CONTEXT =
       RequestContext.of("/etcdserverpb.Watch/Watch", Map.of());
@@ -158,6 +160,35 @@ class WatchServiceTest {
     assertThat(progress.getHeader().getRevision()).isEqualTo(2);
     assertThat(response(4).getCanceled()).isTrue();
     assertThat(response(4).getCreated()).isFalse();
+  }
+
+  @Test
+  @InternalErrorCheck.Expected
+  void aBugInOneStreamEndsItsEventsAndSparesTheOtherStreams() throws Exception {
+    start();
+    AtomicInteger offers = new AtomicInteger();
+    FakeResponseStream buggy =
+        new FakeResponseStream() {
+          @Override
+          public synchronized boolean offer(FramedMessage message) {
+            if (offers.incrementAndGet() == 2) {
+              throw new StackOverflowError("of the test");
+            }
+            return super.offer(message);
+          }
+        };
+    RequestContext context = RequestContext.of(CONTEXT.path(), Map.of());
+    service
+        .open(context, buggy)
+        .onMessage(WatchRequest.newBuilder().setCreateRequest(key("a")).build().toByteArray());
+    create(key("a"));
+    apply("a");
+    apply("a");
+
+    assertThat(response(2).getEvents(0).getKv().getModRevision()).isEqualTo(2);
+    stats();
+    assertThat(context.guard().hasFailed()).isTrue();
+    assertThat(buggy.messages()).as("no event follows the lost one").hasSize(1);
   }
 
   @Test

@@ -8,7 +8,7 @@ import io.quorate.chaos.history.Span;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class QuarantineRuleTest {
+class LogRulesTest {
   private static final Fact QUARANTINE = new Fact.LogRead(10, "m1", "the store is in quarantine");
 
   private static Fact fault(long at, String kind, String member) {
@@ -16,7 +16,7 @@ class QuarantineRuleTest {
   }
 
   private static CheckVerdict verdict(Fact... facts) {
-    return Checkers.verdict(new QuarantineRule().check(new History(List.of(facts))));
+    return Checkers.verdict(new LogRules().check(new History(List.of(facts))));
   }
 
   @Test
@@ -24,6 +24,12 @@ class QuarantineRuleTest {
     assertThat(verdict(fault(1, "restart", "m1"), QUARANTINE)).isEqualTo(CheckVerdict.BROKEN);
     assertThat(verdict(fault(1, "flip-store", "m2"), QUARANTINE)).isEqualTo(CheckVerdict.BROKEN);
     assertThat(verdict(QUARANTINE, fault(20, "flip-store", "m1"))).isEqualTo(CheckVerdict.BROKEN);
+  }
+
+  @Test
+  void internalErrorBreaksTheRun() {
+    Fact error = new Fact.ErrorLogged(10, "m1", "internal error while serving a client");
+    assertThat(verdict(new Fact.LogRead(10, "m1", ""), error)).isEqualTo(CheckVerdict.BROKEN);
   }
 
   @Test
