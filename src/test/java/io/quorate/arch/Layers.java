@@ -190,7 +190,8 @@ final class Layers {
                   "server.rpc")),
           Map.entry("server.rpc", Set.of()),
           // JSON for the services of the gRPC port.
-          Map.entry("server.gateway", Set.of("base", "proto", "net.http", "net.grpc")),
+          Map.entry(
+              "server.gateway", Set.of("base", "platform.heap", "proto", "net.http", "net.grpc")),
           // Plain HTTP is one of the things that the gRPC port serves.
           Map.entry("server.ops.http", with(BELOW_NODE, "node", "node.fleet", "proto", "net.grpc")),
           // Loaded only where a flag asks for it.
@@ -215,6 +216,7 @@ final class Layers {
                   "platform.process",
                   "core.statemachine",
                   "net.http",
+                  "net.peer",
                   "net.tls",
                   "net.urls",
                   "net.discovery",

@@ -377,6 +377,8 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
           ended = true;
           memory.addFields(trailers);
           writeEnd(trailers);
+        } else if (body.isAborted()) {
+          reset();
         }
         return;
       }

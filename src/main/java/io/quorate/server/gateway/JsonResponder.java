@@ -48,9 +48,8 @@ record JsonResponder(Responder out, MessageType type, boolean isStream) implemen
 
   @Override
   public boolean stream(HeaderFields head, ResponseBody body) {
-    return isStream
-        ? out.stream(JsonHead.OPEN, new JsonLines(type, body, memory()))
-        : out.stream(JsonHead.OK, new JsonParts(type, body, memory()));
+    return out.stream(
+        isStream ? JsonHead.OPEN : JsonHead.OK, new JsonBody(type, isStream, body, memory()));
   }
 
   /** Refuses a request. */

@@ -47,6 +47,7 @@ final class MessagePrinter {
   private final ByteArrayOutputStream text = new ByteArrayOutputStream(256);
   private final JsonGenerator json;
   private final ArrayDeque<Level> levels = new ArrayDeque<>();
+  private boolean isLine;
   // What is left of a long value.
   private @Nullable ByteBuffer unprinted;
 
@@ -72,22 +73,17 @@ final class MessagePrinter {
     return printer.end();
   }
 
-  /** The line of a message in a stream. */
-  static BodyPart result(MessageType type, byte[] array, int offset, int length) {
+  /** A printer that has begun with the line of a message in a stream. */
+  static MessagePrinter beginResult(MessageType type) {
     MessagePrinter printer = new MessagePrinter();
+    printer.isLine = true;
     printer.write(
         json -> {
           json.writeStartObject();
           json.writeFieldName("result");
           printer.open(type, 0);
         });
-    printer.print(input(array, offset, length), Integer.MAX_VALUE);
-    printer.write(
-        json -> {
-          printer.close();
-          endLine(json);
-        });
-    return printer.take();
+    return printer;
   }
 
   /** The document of a refusal. */
@@ -154,7 +150,11 @@ final class MessagePrinter {
     write(
         out -> {
           close();
-          out.close();
+          if (isLine) {
+            endLine(out);
+          } else {
+            out.close();
+          }
         });
     return take();
   }

@@ -13,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,11 +175,7 @@ final class WebResponder implements Responder {
         return null;
       }
       ended = true;
-      if (isAborted()) {
-        Objects.requireNonNull(wake).run();
-        return null;
-      }
-      return encoded(lastFrame(status));
+      return isAborted() ? null : encoded(lastFrame(status));
     }
 
     @Override

@@ -29,10 +29,8 @@ final class StoredEventsSender {
    * What the senders of one stream work with.
    *
    * @param fragmentBytesMax the size that a fragment of several events stays below
-   * @param messageBytesMax the largest message that the stream can carry
    */
-  record Settings(
-      ReadAccess access, MemberFacts facts, long fragmentBytesMax, long messageBytesMax) {}
+  record Settings(ReadAccess access, MemberFacts facts, long fragmentBytesMax) {}
 
   private final Settings settings;
   private final Delivery.Stored stored;
@@ -118,7 +116,7 @@ final class StoredEventsSender {
     }
     byte[] head = WatchEncoder.head(settings.facts(), stored.watchId(), revision, false);
     unsentBytes = sizeFrom(first);
-    if (head.length + unsentBytes > settings.messageBytesMax()) {
+    if (head.length + unsentBytes > FramedMessage.MESSAGE_BYTES_MAX) {
       end(new Delivery.Aborted(stored.watchId(), revision, tooLarge()));
       return;
     }
@@ -128,7 +126,7 @@ final class StoredEventsSender {
 
   private String tooLarge() {
     return "etcdserver: the events of revision %d exceed the %d bytes of one response: "
-            .formatted(revision, settings.messageBytesMax())
+            .formatted(revision, FramedMessage.MESSAGE_BYTES_MAX)
         + "watch with fragment, or without prev_kv";
   }
 
@@ -136,7 +134,7 @@ final class StoredEventsSender {
   private long sizeFrom(EventReader.Part first) {
     long bytes = WatchEncoder.size(first.events());
     Revision next = first.next();
-    while (next != null && bytes <= settings.messageBytesMax() && !out.isClosed()) {
+    while (next != null && bytes <= FramedMessage.MESSAGE_BYTES_MAX && !out.isClosed()) {
       EventReader.Part part = read(next);
       bytes += WatchEncoder.size(part.events());
       next = part.next();

@@ -10,6 +10,7 @@ import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.common.KeyValueCodec;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hand-written encoder for the events of watches. It encodes an event once for all watches, and a
- * list of events once for all watches that share it. It writes the responses of one delivery into
+ * list of events once for all watches that share it. It writes small responses of one delivery into
  * one array, each with its gRPC prefix. The field numbers are those of {@code watch.proto} and
  * {@code mvcc.proto}.
  *
@@ -41,6 +42,10 @@ final class WatchEncoder {
   private static final byte[] NONE = {};
   private static final byte[] FRAGMENT = {7 << 3 | VARINT, 1};
 
+  /** The events of a delivery as fields of responses: one part for each fragment. */
+  private record EncodedList(
+      List<Event> events, boolean prevKv, boolean fragment, List<FramedMessage> parts) {}
+
   private final MemberFacts facts;
   private final int requestBytesMax;
   // Events have identity semantics.
@@ -48,9 +53,7 @@ final class WatchEncoder {
   private final Map<Event, byte[]> cachedEventsWithPrevious = new HashMap<>();
   private long cachedBytes;
 
-  private @Nullable List<Event> eventList;
-  private boolean eventListHasPrevious;
-  private FramedMessage encodedList = FramedMessage.raw(NONE);
+  private @Nullable EncodedList lastList;
 
   private byte[] header = NONE;
   private long headerRevision = -1;
@@ -69,15 +72,18 @@ final class WatchEncoder {
   /** Passes all responses of {@code delivery} to {@code out}, in order. */
   void encode(Delivery.Events delivery, Consumer<FramedMessage> out) {
     byte[] head = header(delivery.revision());
-    byte[] events = eventList(delivery.events(), delivery.prevKv());
-    if (delivery.fragment()
-        && delivery.events().size() > 1
-        && head.length + idSize(Long.MAX_VALUE) + events.length >= requestBytesMax) {
-      out.accept(fragments(delivery, head));
-    } else if (events.length >= SHARED_BYTES_MIN) {
-      sendShared(delivery, head, out);
-    } else {
-      out.accept(concatenated(delivery, head, events));
+    List<FramedMessage> parts = parts(delivery, head.length);
+    if (parts.size() == 1 && parts.get(0).length() < SHARED_BYTES_MIN) {
+      out.accept(concatenated(delivery, head, parts.get(0).unsafeArray()));
+      return;
+    }
+    // Each watch gets its own heads. The events are shared by all watches of all streams.
+    for (int i = 0; i < delivery.count(); i++) {
+      for (int part = 0; part < parts.size(); part++) {
+        byte[] flag = part < parts.size() - 1 ? FRAGMENT : NONE;
+        out.accept(firstPart(head, delivery.watchIds()[i], flag, parts.get(part).length()));
+        out.accept(parts.get(part));
+      }
     }
   }
 
@@ -98,67 +104,14 @@ final class WatchEncoder {
     return buffer.framed();
   }
 
-  /**
-   * Sends a small head for each watch, followed by the events, which all watches of all streams
-   * share in memory.
-   */
-  private void sendShared(Delivery.Events delivery, byte[] head, Consumer<FramedMessage> out) {
-    FramedMessage events = encodedList;
-    for (int i = 0; i < delivery.count(); i++) {
-      long id = delivery.watchIds()[i];
-      ResponseBuffer buffer =
-          new ResponseBuffer(FramedMessage.PREFIX_BYTES + head.length + idSize(id));
-      buffer.begin(head.length + idSize(id) + events.length());
-      buffer.put(head);
-      buffer.putId(id);
-      out.accept(buffer.framed());
-      out.accept(events);
-    }
-  }
-
-  /**
-   * Fragments responses as etcd does: a fragment has at least one event, and more as long as it
-   * stays below the limit. All fragments but the last have the flag {@code fragment}.
-   */
-  private FramedMessage fragments(Delivery.Events delivery, byte[] head) {
-    int base = head.length + idSize(Long.MAX_VALUE) + FRAGMENT.length;
-    List<Event> events = delivery.events();
-    int[] ends = new int[events.size()];
-    int parts = 0;
-    int from = 0;
-    long total = 0;
-    while (from < events.size()) {
-      long bytes = base;
-      int to = from;
-      do {
-        bytes += event(events.get(to++), delivery.prevKv()).length;
-      } while (to < events.size()
-          && bytes + event(events.get(to), delivery.prevKv()).length < requestBytesMax);
-      ends[parts++] = to;
-      total += FramedMessage.PREFIX_BYTES + bytes;
-      from = to;
-    }
-    ResponseBuffer buffer = new ResponseBuffer(total * delivery.count());
-    for (int i = 0; i < delivery.count(); i++) {
-      from = 0;
-      for (int part = 0; part < parts; part++) {
-        buffer.putPart(
-            head,
-            delivery.watchIds()[i],
-            part < parts - 1 ? FRAGMENT : NONE,
-            encoded(events.subList(from, ends[part]), delivery.prevKv()));
-        from = ends[part];
-      }
-    }
+  private static FramedMessage firstPart(byte[] head, long id, byte[] flag, int eventsBytes) {
+    int bytes = head.length + idSize(id) + flag.length;
+    ResponseBuffer buffer = new ResponseBuffer(FramedMessage.PREFIX_BYTES + bytes);
+    buffer.begin(bytes + eventsBytes);
+    buffer.put(head);
+    buffer.putId(id);
+    buffer.put(flag);
     return buffer.framed();
-  }
-
-  private byte[][] encoded(List<Event> events, boolean previous) {
-    byte[][] all = new byte[events.size()][];
-    for (int i = 0; i < all.length; i++) {
-      all[i] = event(events.get(i), previous);
-    }
-    return all;
   }
 
   private static int idSize(long id) {
@@ -175,25 +128,51 @@ final class WatchEncoder {
     return header;
   }
 
-  private byte[] eventList(List<Event> events, boolean previous) {
-    if (events == eventList && previous == eventListHasPrevious) {
-      return encodedList.unsafeArray();
+  private List<FramedMessage> parts(Delivery.Events delivery, int headBytes) {
+    EncodedList list = lastList;
+    if (list == null
+        || list.events != delivery.events()
+        || list.prevKv != delivery.prevKv()
+        || list.fragment != delivery.fragment()) {
+      long bytesMax =
+          delivery.fragment()
+              ? requestBytesMax - headBytes - idSize(Long.MAX_VALUE) - FRAGMENT.length
+              : Long.MAX_VALUE;
+      List<FramedMessage> parts = split(delivery.events(), delivery.prevKv(), bytesMax);
+      list = new EncodedList(delivery.events(), delivery.prevKv(), delivery.fragment(), parts);
+      lastList = list;
     }
-    byte[] bytes = events.size() == 1 ? event(events.get(0), previous) : joined(events, previous);
-    eventList = events;
-    eventListHasPrevious = previous;
-    encodedList = FramedMessage.raw(bytes);
-    return bytes;
+    return list.parts;
   }
 
-  private byte[] joined(List<Event> events, boolean previous) {
-    long size = 0;
-    for (Event event : events) {
-      size += event(event, previous).length;
+  /**
+   * As in etcd, a fragment has at least one event, and more as long as it stays below the limit.
+   */
+  private List<FramedMessage> split(List<Event> events, boolean previous, long bytesMax) {
+    List<FramedMessage> parts = new ArrayList<>(1);
+    int from = 0;
+    long bytes = 0;
+    for (int to = 0; to < events.size(); to++) {
+      Event event = events.get(to);
+      int more = size(event, previous ? event.prevKv() : null);
+      if (to > from && bytes + more >= bytesMax) {
+        parts.add(joined(events.subList(from, to), previous, bytes));
+        from = to;
+        bytes = 0;
+      }
+      bytes += more;
     }
-    ResponseBuffer buffer = new ResponseBuffer(size);
+    parts.add(joined(events.subList(from, events.size()), previous, bytes));
+    return parts;
+  }
+
+  private FramedMessage joined(List<Event> events, boolean previous, long bytes) {
+    if (events.size() == 1) {
+      return FramedMessage.raw(event(events.get(0), previous));
+    }
+    ResponseBuffer buffer = new ResponseBuffer(bytes);
     events.forEach(event -> buffer.put(event(event, previous)));
-    return buffer.array;
+    return buffer.framed();
   }
 
   /** An event as a field of a response, with its tag and length. */
@@ -245,9 +224,11 @@ final class WatchEncoder {
 
   /** The size of {@link #encode(List)}, in bytes. */
   static long size(List<Event> events) {
-    return events.stream()
-        .mapToLong(event -> KeyValueCodec.delimitedSize(EVENTS, bodySize(event, event.prevKv())))
-        .sum();
+    return events.stream().mapToLong(event -> size(event, event.prevKv())).sum();
+  }
+
+  private static int size(Event event, @Nullable MvccKeyValue prevKv) {
+    return KeyValueCodec.delimitedSize(EVENTS, bodySize(event, prevKv));
   }
 
   private static int bodySize(Event event, @Nullable MvccKeyValue prevKv) {
@@ -316,20 +297,6 @@ final class WatchEncoder {
         rest >>>= 7;
       }
       array[at++] = (byte) rest;
-    }
-
-    void putPart(byte[] head, long id, byte[] fragment, byte[][] events) {
-      int size = head.length + idSize(id) + fragment.length;
-      for (byte[] event : events) {
-        size += event.length;
-      }
-      begin(size);
-      put(head);
-      putId(id);
-      put(fragment);
-      for (byte[] event : events) {
-        put(event);
-      }
     }
 
     FramedMessage framed() {

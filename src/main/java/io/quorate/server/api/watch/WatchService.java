@@ -10,7 +10,6 @@ import io.quorate.base.Heap;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.watch.Delivery;
 import io.quorate.core.watch.WatchHub;
-import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.MethodTable;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
@@ -18,14 +17,12 @@ import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.node.MemberFacts;
 import io.quorate.node.ReadAccess;
-import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.watch.WatchActor;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
-import io.quorate.server.login.CertificateLogin;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -117,14 +114,8 @@ public final class WatchService implements StreamMethod {
     state.reserve(STREAM_BYTES);
     long id = ids.incrementAndGet();
     open.incrementAndGet();
-    // The gateway prints a message when it has all of it.
-    long messageBytesMax =
-        context.metadata(CertificateLogin.GATEWAY_HEADER) == null
-            ? FramedMessage.MESSAGE_BYTES_MAX
-            : MemoryLimits.CHUNK_BYTES;
     var settings =
-        new StoredEventsSender.Settings(
-            access.guardedBy(context.guard()), facts, requestBytesMax, messageBytesMax);
+        new StoredEventsSender.Settings(access.guardedBy(context.guard()), facts, requestBytesMax);
     WatchResponseSender sender =
         new WatchResponseSender(
             out, encoder, settings, this::shareBytes, this::responseBytes, hubOf(id), context);

@@ -36,7 +36,7 @@ class WatchResponseSenderTest {
         new WatchResponseSender(
             out,
             new WatchEncoder(facts, 1 << 20),
-            new StoredEventsSender.Settings(null, facts, 0, 0),
+            new StoredEventsSender.Settings(null, facts, 0),
             eventBytes -> 0,
             () -> QUEUE_BYTES,
             new IdleHub(),
