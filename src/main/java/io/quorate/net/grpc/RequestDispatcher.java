@@ -104,6 +104,11 @@ final class RequestDispatcher implements HttpHandler {
   }
 
   @Override
+  public int frameBytesMax() {
+    return shared.limits().httpBodyBytesMax();
+  }
+
+  @Override
   public boolean isWithdrawn() {
     return shared.isWithdrawn;
   }

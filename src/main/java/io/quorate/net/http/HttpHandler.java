@@ -18,6 +18,11 @@ public interface HttpHandler {
     return false;
   }
 
+  /** The largest frame of a web socket that {@link #acceptsWebSocket} has allowed, in bytes. */
+  default int frameBytesMax() {
+    return 0;
+  }
+
   /**
    * Whether new connections are closed unanswered, except for HTTP/1 requests that are {@link
    * #isForOperators} and for HTTP/2 with {@link io.quorate.base.Redirects#DIRECT_SETTING}.

@@ -26,9 +26,6 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
   /** The only version of the protocol. */
   static final String VERSION = "13";
 
-  /** The largest frame of a client; a message may have many. */
-  private static final int FRAME_BYTES_MAX = 4 << 20;
-
   /** The subprotocol that carries a token: scripts in browsers can set no other header. */
   private static final String TOKEN_PROTOCOL = "Bearer";
 
@@ -67,7 +64,9 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
       return false;
     }
     WebSocketDecoderConfig limits =
-        WebSocketDecoderConfig.newBuilder().maxFramePayloadLength(FRAME_BYTES_MAX).build();
+        WebSocketDecoderConfig.newBuilder()
+            .maxFramePayloadLength(context.handler().frameBytesMax())
+            .build();
     var unused =
         new WebSocketServerHandshaker13(request.uri(), TOKEN_PROTOCOL, limits)
             .handshake(

@@ -5,11 +5,17 @@ import io.quorate.net.sockets.ConnectionLimit;
 
 /** The limits of peer connections that their users must know. */
 public final class LinkLimits {
+  /** The largest write that members replicate, which bounds {@code --max-request-bytes}. */
+  public static final int WRITE_BYTES_MAX = 16 << 20;
+
+  /** The largest log entry: such a write, and its encoding. */
+  public static final int ENTRY_BYTES_MAX = WRITE_BYTES_MAX + (512 << 10);
+
   /**
-   * The largest Raft message, in bytes: one entry of 16 MiB, or several with 1 MiB together, and
+   * The largest Raft message, in bytes: the largest entry, or several with 1 MiB together, and
    * their overhead. Larger messages are not sent.
    */
-  public static final int MESSAGE_BYTES_MAX = 17 * 1024 * 1024;
+  public static final int MESSAGE_BYTES_MAX = ENTRY_BYTES_MAX + (512 << 10);
 
   /** The largest chunk, header and result of a transfer, in bytes. */
   public static final int CHUNK_BYTES_MAX = 1024 * 1024;

@@ -9,8 +9,11 @@ import io.quorate.core.raft.RaftConfig;
  */
 public final class MemoryLimits {
 
-  /** The pairs of one chunk of a streamed range, and a response of a watch in the gateway. */
+  /** The pairs of one chunk of a streamed range. */
   public static final long CHUNK_BYTES = Heap.scaled(4L << 20);
+
+  /** A write of up to this size fits every heap. No request with default flags is larger. */
+  public static final int ANY_WRITE_BYTES = 2 << 20;
 
   /** The heap that a lease takes, rounded up. */
   public static final int LEASE_BYTES = 288;
@@ -26,7 +29,9 @@ public final class MemoryLimits {
    * one.
    */
   public static long proposalBytes(long heapBytes) {
-    return Math.max(5L << 20, Heap.queue(RaftConfig.Limits.DEFAULT.proposalBytesMax(), heapBytes));
+    return Math.max(
+        5L * ANY_WRITE_BYTES / 2,
+        Heap.queue(RaftConfig.Limits.DEFAULT.proposalBytesMax(), heapBytes));
   }
 
   /** All leases. They get twice the share of a heap beyond 256 MiB. */
@@ -41,11 +46,11 @@ public final class MemoryLimits {
 
   /** One key, which a deletion and a checkpoint copy several times; more than a default request. */
   public static long keyBytes(long heapBytes) {
-    return Math.max(2L << 20, Heap.share(32, heapBytes));
+    return Math.max(ANY_WRITE_BYTES, Heap.share(32, heapBytes));
   }
 
   /** One write, of which a follower holds a few copies; more than a default request. */
   public static long writeBytes(long heapBytes) {
-    return Math.max(2L << 20, Heap.share(12, heapBytes));
+    return Math.max(ANY_WRITE_BYTES, Heap.share(12, heapBytes));
   }
 }

@@ -43,12 +43,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftRequests {
   /**
-   * The largest entry. One that no link can carry would stop all later ones, and an entry can be
-   * twice as large as its request.
-   */
-  private static final int ENTRY_BYTES_MAX = LinkLimits.MESSAGE_BYTES_MAX - 512 * 1024;
-
-  /**
    * The requests in flight.
    *
    * @param inbox hands requests to the actor
@@ -139,7 +133,8 @@ public final class RaftRequests {
       HeapHolder holder,
       Completion<CommandResponse> completion) {
     Completion<CommandResponse> outcome = inFlight.observer().proposed(proposal.id(), completion);
-    if (proposal.data().size() > ENTRY_BYTES_MAX) {
+    // An entry can be twice as large as its request.
+    if (proposal.data().size() > LinkLimits.ENTRY_BYTES_MAX) {
       outcome.failed(EtcdError.REQUEST_TOO_LARGE.exception());
     } else if (inFlight.proposals().add(proposal, outcome, meter, holder, clock.nanoTime())) {
       inFlight.inbox().put(proposal);

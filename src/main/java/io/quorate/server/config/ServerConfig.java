@@ -4,6 +4,7 @@ import io.quorate.flags.FeatureGates;
 import io.quorate.flags.Flag;
 import io.quorate.flags.FlagValues;
 import io.quorate.net.http.ConnectionPolicy;
+import io.quorate.net.peer.LinkLimits;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings;
@@ -145,19 +146,16 @@ public record ServerConfig(
    * @param slow the time after which a unary request is logged
    */
   public record Requests(long txnOpsMax, int bytesMax, Duration slow) {
-    /** A forwarded request must fit into one frame between members. */
-    private static final long BYTES_MAX = 16L << 20;
-
     private static final Logger LOG = FieldLogger.of(Requests.class);
 
     static Requests of(FlagValues values) {
       long bytes = values.number(Flag.MAX_REQUEST_BYTES);
-      if (Long.compareUnsigned(bytes, BYTES_MAX) > 0) {
+      if (Long.compareUnsigned(bytes, LinkLimits.WRITE_BYTES_MAX) > 0) {
         LOG.atWarn()
             .addKeyValue("max-request-bytes", Long.toUnsignedString(bytes))
-            .addKeyValue("limit", BYTES_MAX)
+            .addKeyValue("limit", LinkLimits.WRITE_BYTES_MAX)
             .log("--max-request-bytes exceeds what members can replicate; using the limit");
-        bytes = BYTES_MAX;
+        bytes = LinkLimits.WRITE_BYTES_MAX;
       }
       Duration slow = values.duration(Flag.WARNING_UNARY_REQUEST_DURATION);
       return new Requests(

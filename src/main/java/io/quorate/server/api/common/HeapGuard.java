@@ -26,9 +26,6 @@ public final class HeapGuard {
   /** The most characters in all peer URLs of one member. */
   public static final int PEER_URLS_CHARS_MAX = 16 << 10;
 
-  /** A write of up to this size fits every heap. */
-  public static final int UNCHECKED_BYTES_MAX = 2 << 20;
-
   private static final String REMEDY = ", or raise QUORATE_HEAP on the smallest member";
 
   private HeapGuard() {}

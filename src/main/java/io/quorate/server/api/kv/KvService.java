@@ -16,6 +16,7 @@ import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.commands.KvRequests;
+import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
@@ -189,7 +190,7 @@ public final class KvService implements KV {
     if (size > shared.requestBytesMax()) {
       throw EtcdError.REQUEST_TOO_LARGE.exception();
     }
-    if (length > HeapGuard.UNCHECKED_BYTES_MAX) {
+    if (length > MemoryLimits.ANY_WRITE_BYTES) {
       HeapGuard.checkWrite(op, length, node.clusterHeap().smallestBytes());
     }
     WriteResponder<T> responder = new WriteResponder<>(deletion, response, reply);
