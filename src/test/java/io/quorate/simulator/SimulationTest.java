@@ -90,7 +90,7 @@ class SimulationTest {
   @Timeout(value = 2, unit = TimeUnit.HOURS) // The gate runs it at a low priority.
   void keepsAllInvariantsWithListedSeeds() {
     List<String> rows = new ArrayList<>(Seeds.subjects());
-    rows.removeAll(List.of("pods", "load"));
+    rows.removeAll(List.of("pods", "load", "sweep"));
     SimStats all = new SimStats();
     rows.forEach(row -> Seeds.listed(row).forEach(seed -> all.add(run(seed, row))));
     System.out.printf(Locale.ROOT, "%s; never %s%n", all, all.never());

@@ -59,6 +59,8 @@ public final class ReferenceStore {
   /** How many compactions a server remembers the hash of. */
   private static final int COMPACTION_HASHES_MAX = 10;
 
+  private final int messageBytesMax;
+  private final int txnOpsMax;
   private final WriteLog log;
   private final TreeMap<Long, Long> ttlByLease = new TreeMap<>();
   private final TreeMap<Long, HashKVResponse> hashByCompaction = new TreeMap<>();
@@ -67,11 +69,20 @@ public final class ReferenceStore {
 
   /** A new store, at revision 1. */
   public ReferenceStore() {
-    this.log = new WriteLog();
+    this(1, MESSAGE_BYTES_MAX, RequestChecks.TXN_OPERATIONS_MAX);
+  }
+
+  /** A store without keys at {@code revision}, behind a server with other limits. */
+  public ReferenceStore(long revision, int messageBytesMax, int txnOpsMax) {
+    this.messageBytesMax = messageBytesMax;
+    this.txnOpsMax = txnOpsMax;
+    this.log = new WriteLog(revision);
   }
 
   /** An independent copy of {@code other}. */
   public ReferenceStore(ReferenceStore other) {
+    this.messageBytesMax = other.messageBytesMax;
+    this.txnOpsMax = other.txnOpsMax;
     this.log = other.log.copy();
     this.ttlByLease.putAll(other.ttlByLease);
     this.hashByCompaction.putAll(other.hashByCompaction);
@@ -97,10 +108,10 @@ public final class ReferenceStore {
    */
   public List<CallResult> execute(Call call) {
     Message request = call.request();
-    if (request.getSerializedSize() > MESSAGE_BYTES_MAX) {
+    if (request.getSerializedSize() > messageBytesMax) {
       String text =
           "grpc: received message larger than max (%d vs. %d)"
-              .formatted(request.getSerializedSize(), MESSAGE_BYTES_MAX);
+              .formatted(request.getSerializedSize(), messageBytesMax);
       return List.of(new CallResult.Refusal(Code.RESOURCE_EXHAUSTED, text));
     }
     return switch (call.method()) {
@@ -253,7 +264,7 @@ public final class ReferenceStore {
   }
 
   private TxnResponse txn(TxnRequest txn) {
-    RequestChecks.txn(txn);
+    RequestChecks.txn(txn, txnOpsMax);
     for (RequestOp operation : chosen(txn)) {
       if (operation.hasRequestPut()) {
         checkApplicable(operation.getRequestPut());

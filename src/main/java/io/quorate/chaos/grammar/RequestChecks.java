@@ -70,8 +70,8 @@ final class RequestChecks {
     require(!delete.getKey().isEmpty(), EtcdError.EMPTY_KEY);
   }
 
-  static void txn(TxnRequest txn) {
-    txn(txn, TXN_OPERATIONS_MAX);
+  static void txn(TxnRequest txn, int operationsMax) {
+    lists(txn, operationsMax);
     writes(txn.getSuccessList());
     writes(txn.getFailureList());
   }
@@ -81,7 +81,7 @@ final class RequestChecks {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream()).toList();
   }
 
-  private static void txn(TxnRequest txn, int operationsMax) {
+  private static void lists(TxnRequest txn, int operationsMax) {
     int size =
         Math.max(txn.getCompareCount(), Math.max(txn.getSuccessCount(), txn.getFailureCount()));
     require(size <= operationsMax, EtcdError.TOO_MANY_OPS);
@@ -99,7 +99,7 @@ final class RequestChecks {
         case REQUEST_RANGE -> range(operation.getRequestRange());
         case REQUEST_PUT -> put(operation.getRequestPut());
         case REQUEST_DELETE_RANGE -> deleteRange(operation.getRequestDeleteRange());
-        case REQUEST_TXN -> txn(operation.getRequestTxn(), operationsMax - size);
+        case REQUEST_TXN -> lists(operation.getRequestTxn(), operationsMax - size);
         case REQUEST_NOT_SET -> throw EtcdError.KEY_NOT_FOUND.exception();
       }
     }

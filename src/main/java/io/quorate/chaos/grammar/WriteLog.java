@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * The history of the model: the list of writes that compactions have left. Every read replays it
- * from the beginning.
+ * The history of the model: the list of writes that compactions have left. An index by key lets it
+ * hold large transactions.
  */
 final class WriteLog {
   /** One write; a deletion has the version 0. */
@@ -26,21 +27,32 @@ final class WriteLog {
   }
 
   private final List<Write> writes = new ArrayList<>();
+  private final TreeMap<Bytes, List<Write>> byKey = new TreeMap<>();
+  private final long firstRevision;
+
+  WriteLog(long firstRevision) {
+    this.firstRevision = firstRevision;
+  }
 
   WriteLog copy() {
-    WriteLog copy = new WriteLog();
-    copy.writes.addAll(writes);
+    WriteLog copy = new WriteLog(firstRevision);
+    writes.forEach(copy::add);
     return copy;
   }
 
-  /** The revision of the newest write, which no compaction removes; 1 without a write. */
+  /** The revision of the newest write, which no compaction removes; the first without a write. */
   long revision() {
-    return writes.isEmpty() ? 1 : writes.get(writes.size() - 1).main();
+    return writes.isEmpty() ? firstRevision : writes.get(writes.size() - 1).main();
   }
 
   void add(KeyValue kv) {
     int sub = kv.getModRevision() == revision() ? writes.get(writes.size() - 1).sub + 1 : 0;
-    writes.add(new Write(KeyInterval.bytes(kv.getKey()), sub, kv));
+    add(new Write(KeyInterval.bytes(kv.getKey()), sub, kv));
+  }
+
+  private void add(Write write) {
+    writes.add(write);
+    byKey.computeIfAbsent(write.key, first -> new ArrayList<>(1)).add(write);
   }
 
   /** The pairs of {@code keys} at {@code revision}, in the order of their keys. */
@@ -67,7 +79,10 @@ final class WriteLog {
   /** Removes the writes below {@code revision} that no read from it on needs. */
   void compact(long revision) {
     Map<Bytes, Write> newest = newest(KeyInterval.ALL, revision);
-    writes.removeIf(w -> w.main() < revision && (w.isDeletion() || !w.equals(newest.get(w.key))));
+    Predicate<Write> isRemoved =
+        w -> w.main() < revision && (w.isDeletion() || !w.equals(newest.get(w.key)));
+    writes.removeIf(isRemoved);
+    byKey.values().forEach(versions -> versions.removeIf(isRemoved));
   }
 
   /**
@@ -101,9 +116,17 @@ final class WriteLog {
 
   private Map<Bytes, Write> newest(KeyInterval keys, long revision) {
     Map<Bytes, Write> newest = new TreeMap<>();
-    for (Write write : writes) {
-      if (write.main() <= revision && keys.contains(write.key)) {
-        newest.put(write.key, write);
+    for (Map.Entry<Bytes, List<Write>> key : byKey.tailMap(keys.from()).entrySet()) {
+      if (!keys.contains(key.getKey())) {
+        break;
+      }
+      List<Write> versions = key.getValue();
+      int last = versions.size() - 1;
+      while (last >= 0 && versions.get(last).main() > revision) {
+        last--;
+      }
+      if (last >= 0) {
+        newest.put(key.getKey(), versions.get(last));
       }
     }
     return newest;

@@ -27,15 +27,23 @@ final class Cluster implements AutoCloseable {
 
   /** Creates the members in {@code folder}, which {@link #close} deletes. */
   Cluster(Plan.Setup setup, Path folder) throws IOException {
+    this(setup, HEAP, List.of(), folder);
+  }
+
+  /** The same with another heap and further flags. */
+  Cluster(Plan.Setup setup, String heap, List<String> more, Path folder) throws IOException {
     this.folder = folder;
     // The time-outs are long, so that a slow machine causes no election and ends no login.
     List<String> flags =
-        List.of(
-            "--heartbeat-interval=500",
-            "--election-timeout=10000",
-            "--auth-token-ttl=3600",
-            "--bcrypt-cost=4");
-    for (ServerProcess each : ServerProcess.cluster(setup.members(), command(), folder, flags)) {
+        new ArrayList<>(
+            List.of(
+                "--heartbeat-interval=500",
+                "--election-timeout=10000",
+                "--auth-token-ttl=3600",
+                "--bcrypt-cost=4"));
+    flags.addAll(more);
+    for (ServerProcess each :
+        ServerProcess.cluster(setup.members(), command(heap), folder, flags)) {
       Path log = each.logFile().resolveSibling("audit.log");
       List<String> audit = List.of("--audit-log-path=" + log, "--audit-log-reads");
       members.add(new Member(setup.auditLog() ? each.withFlags(audit) : each));
@@ -43,11 +51,11 @@ final class Cluster implements AutoCloseable {
     processes = members.stream().map(member -> member.process).toList();
   }
 
-  private static List<String> command() {
+  private static List<String> command(String heap) {
     String options = System.getenv().getOrDefault("QUORATE_JAVA_OPTS", "");
     List<String> command = new ArrayList<>();
     command.addAll(List.of("sh", "-c", "ulimit -n " + DESCRIPTORS + " && exec env \"$@\"", "sh"));
-    command.add("QUORATE_HEAP=" + HEAP);
+    command.add("QUORATE_HEAP=" + heap);
     command.add("QUORATE_JAVA_OPTS=" + options + " -Dquorate.heap-breaker=" + BREAKER);
     command.addAll(LAUNCHER.isEmpty() ? Servers.underTest() : List.of(LAUNCHER, "serve"));
     return command;
@@ -82,6 +90,7 @@ final class Cluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    processes.stream().filter(ServerProcess::isAlive).forEach(ServerProcess::kill);
     processes.forEach(ServerProcess::close);
     FileTrees.delete(folder);
   }

@@ -44,7 +44,7 @@ final class Encoding {
     return frame.putInt(0).put(text).array();
   }
 
-  private static String json(Object value) {
+  static String json(Object value) {
     if (value instanceof Message message) {
       StringJoiner object = new StringJoiner(",", "{", "}");
       message.getAllFields().forEach((f, v) -> object.add(json(f.getName()) + ":" + json(v)));

@@ -57,6 +57,14 @@ final class LightClient implements AutoCloseable {
     Caller.until("a healthy member", () -> member.get("/health").statusCode() == 200);
   }
 
+  /** Reads, writes a lease, and renews another one. None of this creates a revision. */
+  void roundWithoutRevision() throws IOException {
+    assertNoPutIsLost();
+    long id = LeaseGrantResponse.parseFrom(caller.call("LeaseGrant", "TTL: 3600")).getID();
+    caller.call("LeaseRevoke", "ID: " + id);
+    Caller.until("a renewal", this::renew);
+  }
+
   private long count(String range) throws IOException {
     return RangeResponse.parseFrom(caller.call("Range", range)).getCount();
   }
