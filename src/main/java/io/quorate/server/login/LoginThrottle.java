@@ -6,70 +6,54 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Slows down those who guess passwords. After some attempts without a success, each further one
- * waits for the one before it and a pause that doubles. Attempts are counted for each user and host
- * together, so nobody can delay the logins of others. Thread-safe.
+ * Limits the rate at which passwords are guessed, with a token bucket for each user and host. An
+ * attempt takes a token before its password is compared, and returns it if the password was right.
+ * The rate is high enough that a client which waits for each answer delays others at the same
+ * address by at most two intervals. Not thread-safe.
  */
 final class LoginThrottle {
-  /** The attempts without a pause; a success starts the count again. */
+  /** How many attempts may fail in a row without a pause. */
   static final int FREE_ATTEMPTS = 10;
 
-  /** The first pause. */
-  static final Duration PAUSE_MIN = Duration.ofMillis(100);
-
-  /** The longest pause. */
-  static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+  /** The time in which a bucket gains one token. */
+  static final Duration INTERVAL = Duration.ofMillis(500);
 
   /** The longest wait of an attempt; one that would have to wait longer is refused. */
   static final Duration WAIT_MAX = Duration.ofSeconds(5);
 
-  /** The count starts again after this time without an attempt. */
-  static final Duration MEMORY = Duration.ofMinutes(1);
+  /** The most buckets; a further one replaces the one that was used longest ago. */
+  static final int BUCKETS_MAX = 10_000;
 
-  /** The most counts; a further one replaces the oldest. */
-  static final int COUNTS_MAX = 10_000;
+  /** When each bucket is full again, by the digest of its user and host. */
+  private final Map<Bytes, Long> fullNanos = new LinkedHashMap<>();
 
-  /** The result of {@link #attempt} for a refused attempt. */
-  static final long REFUSED = -1;
-
-  private record Count(int attempts, long freeNanos) {}
-
-  private final Map<Bytes, Count> counts = new LinkedHashMap<>();
-
-  /**
-   * Counts an attempt and returns the nanoseconds until it may start, or {@link #REFUSED}.
-   *
-   * @param who a digest of the user and the host
-   */
-  synchronized long attempt(Bytes who, long nowNanos) {
-    Count last = counts.remove(who);
-    if (last == null || nowNanos - last.freeNanos() > MEMORY.toNanos()) {
-      last = new Count(0, nowNanos);
-    }
-    long wait = Math.max(0, last.freeNanos() - nowNanos);
-    boolean isRefused = wait > WAIT_MAX.toNanos();
-    counts.put(
-        who,
-        isRefused
-            ? last
-            : new Count(last.attempts() + 1, nowNanos + wait + pauseNanos(last.attempts() + 1)));
-    if (counts.size() > COUNTS_MAX) {
-      counts.remove(counts.keySet().iterator().next());
-    }
-    return isRefused ? REFUSED : wait;
+  /** Whether an attempt would have to wait too long. */
+  boolean refuses(Bytes who, long nowNanos) {
+    return waitNanos(who, nowNanos) > WAIT_MAX.toNanos();
   }
 
-  /** An attempt had the right password. */
-  synchronized void succeeded(Bytes who) {
-    counts.remove(who);
+  /** Counts an attempt, and returns the nanoseconds until it may start. */
+  long attempt(Bytes who, long nowNanos) {
+    long wait = waitNanos(who, nowNanos);
+    long full = nowNanos + refillNanos(who, nowNanos) + INTERVAL.toNanos();
+    fullNanos.remove(who);
+    fullNanos.put(who, full);
+    if (fullNanos.size() > BUCKETS_MAX) {
+      fullNanos.remove(fullNanos.keySet().iterator().next());
+    }
+    return wait;
   }
 
-  private static long pauseNanos(int attempts) {
-    int excess = attempts - FREE_ATTEMPTS;
-    if (excess < 0) {
-      return 0;
-    }
-    long doubled = PAUSE_MIN.toNanos() << Math.min(excess, 30);
-    return Math.min(doubled, PAUSE_MAX.toNanos());
+  /** An attempt had the right password. The failures of others at its address still count. */
+  void succeeded(Bytes who) {
+    fullNanos.computeIfPresent(who, (same, full) -> full - INTERVAL.toNanos());
+  }
+
+  private long waitNanos(Bytes who, long nowNanos) {
+    return Math.max(0, refillNanos(who, nowNanos) - (FREE_ATTEMPTS - 1) * INTERVAL.toNanos());
+  }
+
+  private long refillNanos(Bytes who, long nowNanos) {
+    return Math.max(0, fullNanos.getOrDefault(who, nowNanos) - nowNanos);
   }
 }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,11 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * Hashes and verifies passwords by bcrypt, which takes tens of milliseconds by design, on threads
- * of its own. Equal logins that come together are verified once. A right password is remembered for
- * a short time as a {@link KeyedDigest}, so that programs may log in often. Those who guess are
- * slowed down by {@link LoginThrottle}. Thread-safe.
+ * of its own. Equal logins that come together are verified once. The result is remembered for a
+ * short time under a {@link KeyedDigest}, so that programs may log in often, and so that a client
+ * which repeats an outdated password does not count as guessing. Every other login passes the
+ * {@link LoginThrottle} first, even if its password is known to be right: otherwise a refusal would
+ * tell a guesser at once that a password is wrong. Thread-safe.
  *
  * <p>The hashes are those of etcd: {@code $2a$}, cost, salt and hash.
  */
@@ -28,10 +31,10 @@ public final class PasswordHasher implements AutoCloseable {
   /** The longest password that can be set, in bytes: bcrypt ignores the rest. */
   static final int PASSWORD_BYTES_MAX = 72;
 
-  /** How long a right password is remembered after its verification. */
+  /** How long the result of a verification is remembered. */
   static final Duration REMEMBERED = Duration.ofSeconds(30);
 
-  /** The most right passwords that are remembered; others are verified each time. */
+  /** The most right passwords that are remembered, and the most wrong ones. */
   static final int REMEMBERED_MAX = 10_000;
 
   /** Whoever may set passwords is no stranger. */
@@ -41,6 +44,7 @@ public final class PasswordHasher implements AutoCloseable {
   private static final Pattern HASH = Pattern.compile("\\$2[^$]?\\$([0-9]{2}\\$.{53})");
 
   private final int cost;
+  private final LongSupplier nanoTime;
 
   /** Takes as long as a hash of this cost, but no password has it. */
   private final String nobody;
@@ -49,22 +53,27 @@ public final class PasswordHasher implements AutoCloseable {
   private final LoginThrottle throttle = new LoginThrottle();
   private final HashThreads threads;
 
-  /** The logins under way and those with a right password, by their digest. */
-  private final Map<Bytes, CompletableFuture<Boolean>> logins = new ConcurrentHashMap<>();
+  /** The attempts under way and those with a wrong password, by the digest of login and host. */
+  private final Map<Bytes, CompletableFuture<Boolean>> attempts = new ConcurrentHashMap<>();
+
+  /** The verifications under way and those of a right password, by the digest of the login. */
+  private final Map<Bytes, CompletableFuture<Boolean>> verifications = new ConcurrentHashMap<>();
 
   /** Creates a hasher that uses half of the processors, and no thread before it is needed. */
   public PasswordHasher(int cost) {
-    this(cost, Cores.OF_PROCESS.half());
+    this(cost, Cores.OF_PROCESS.half(), System::nanoTime);
   }
 
   /**
    * @param cost the cost of new hashes; one more doubles their time
+   * @param nanoTime the clock of the throttle
    */
-  PasswordHasher(int cost, int threadsMax) {
+  PasswordHasher(int cost, int threadsMax, LongSupplier nanoTime) {
     if (cost < LoginSettings.COST_MIN || cost > LoginSettings.COST_MAX) {
       throw new IllegalArgumentException("bcrypt has no cost " + cost);
     }
     this.cost = cost;
+    this.nanoTime = nanoTime;
     this.nobody = "$2a$" + (cost < 10 ? "0" : "") + cost + "$" + ".".repeat(53);
     this.threads = new HashThreads(threadsMax);
   }
@@ -91,37 +100,64 @@ public final class PasswordHasher implements AutoCloseable {
   public CompletionStage<Boolean> verify(
       String username, String password, @Nullable Bytes hash, String host) {
     String expected = hash == null ? nobody : hash.utf8();
-    Bytes login = digest.of(username, password, expected);
-    CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    CompletableFuture<Boolean> known = logins.putIfAbsent(login, answer);
-    if (known != null) {
-      return known.copy();
-    }
     Bytes guesser = digest.of(username, host);
-    var unused =
-        attempt(guesser, host, password, expected)
-            .whenComplete(
-                (isRight, failure) -> {
-                  if (failure != null) {
-                    logins.remove(login);
-                    answer.completeExceptionally(failure);
-                  } else {
-                    if (isRight) {
-                      throttle.succeeded(guesser);
-                    }
-                    rememberOnlyIf(isRight, login);
-                    answer.complete(isRight);
-                  }
-                });
+    Bytes attempt = digest.of(username, password, expected, host);
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    long pause;
+    synchronized (throttle) {
+      long now = nanoTime.getAsLong();
+      CompletableFuture<Boolean> known = attempts.get(attempt);
+      if (throttle.refuses(guesser, now) && (known == null || !known.isDone())) {
+        return HashThreads.refused();
+      }
+      if (known != null) {
+        return known.copy();
+      }
+      attempts.put(attempt, answer);
+      pause = throttle.attempt(guesser, now);
+    }
+    CompletionStage<?> turn =
+        pause == 0 ? CompletableFuture.completedFuture(true) : threads.run(host, pause, () -> true);
+    turn.thenCompose(begun -> compare(username, password, expected, host))
+        .whenComplete(
+            (isRight, failure) -> {
+              if (failure == null && isRight) {
+                synchronized (throttle) {
+                  throttle.succeeded(guesser);
+                }
+              }
+              rememberOnlyIf(failure == null && !isRight, attempts, attempt);
+              complete(answer, isRight, failure);
+            });
     return answer.copy();
   }
 
-  private CompletableFuture<Boolean> attempt(
-      Bytes guesser, String host, String password, String hash) {
-    long pause = throttle.attempt(guesser, System.nanoTime());
-    return pause == LoginThrottle.REFUSED
-        ? HashThreads.refused()
-        : threads.run(host, pause, () -> matches(password, hash));
+  private CompletionStage<Boolean> compare(
+      String username, String password, String hash, String host) {
+    Bytes login = digest.of(username, password, hash);
+    CompletableFuture<Boolean> answer = new CompletableFuture<>();
+    CompletableFuture<Boolean> known = verifications.putIfAbsent(login, answer);
+    if (known != null) {
+      return known;
+    }
+    var unused =
+        threads
+            .run(host, 0, () -> matches(password, hash))
+            .whenComplete(
+                (isRight, failure) -> {
+                  rememberOnlyIf(failure == null && isRight, verifications, login);
+                  complete(answer, isRight, failure);
+                });
+    return answer;
+  }
+
+  private static void complete(
+      CompletableFuture<Boolean> answer, @Nullable Boolean isRight, @Nullable Throwable failure) {
+    if (failure == null) {
+      answer.complete(isRight);
+    } else {
+      answer.completeExceptionally(failure);
+    }
   }
 
   private boolean matches(String password, String hash) {
@@ -134,11 +170,11 @@ public final class PasswordHasher implements AutoCloseable {
     }
   }
 
-  private void rememberOnlyIf(boolean isRight, Bytes login) {
-    if (isRight && logins.size() <= REMEMBERED_MAX) {
-      threads.runLater(REMEMBERED, () -> logins.remove(login));
+  private void rememberOnlyIf(boolean isWanted, Map<Bytes, ?> results, Bytes key) {
+    if (isWanted && results.size() <= REMEMBERED_MAX) {
+      threads.runLater(REMEMBERED, () -> results.remove(key));
     } else {
-      logins.remove(login);
+      results.remove(key);
     }
   }
 

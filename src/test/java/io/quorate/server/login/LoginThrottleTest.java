@@ -3,6 +3,7 @@ package io.quorate.server.login;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The pauses between failed logins. */
@@ -24,22 +25,31 @@ class LoginThrottleTest {
   }
 
   @Test
-  void pausesDoubleUpToALimit() {
+  void allowsTwoGuessesASecondAfterTheFreeOnes() {
     assertThat(attempt(GUESSER, LoginThrottle.FREE_ATTEMPTS)).isZero();
-    assertThat(attempt(GUESSER, 1)).isEqualTo(100);
-    assertThat(attempt(GUESSER, 1)).isEqualTo(200);
-    assertThat(attempt(GUESSER, 1)).isEqualTo(400);
-    assertThat(attempt(GUESSER, 100)).isEqualTo(2_000);
+    long begin = now;
+    assertThat(attempt(GUESSER, 120)).isEqualTo(500);
+    assertThat(Duration.ofNanos(now - begin)).hasSeconds(60);
   }
 
   @Test
   void simultaneousAttemptsWaitForEachOtherOrAreRefused() {
     attempt(GUESSER, 100);
-    assertThat(throttle.attempt(GUESSER, now)).isEqualTo(2_000_000_000L);
-    assertThat(throttle.attempt(GUESSER, now)).isEqualTo(4_000_000_000L);
-    assertThat(throttle.attempt(GUESSER, now)).isEqualTo(LoginThrottle.REFUSED);
-    now += 6_000_000_000L;
+    for (long millis = 500; millis <= 5_000; millis += 500) {
+      assertThat(throttle.refuses(GUESSER, now)).isFalse();
+      assertThat(Duration.ofNanos(throttle.attempt(GUESSER, now))).hasMillis(millis);
+    }
+    assertThat(throttle.refuses(GUESSER, now)).isTrue();
+    now += 5_500_000_000L;
     assertThat(throttle.attempt(GUESSER, now)).isZero();
+  }
+
+  @Test
+  void oneFailureASecondDelaysNobody() {
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(attempt(GUESSER, 1)).isZero();
+      now += 1_000_000_000L;
+    }
   }
 
   @Test
@@ -49,19 +59,28 @@ class LoginThrottleTest {
   }
 
   @Test
-  void successAndTimeEndThePauses() {
+  void successesNeitherCountNorExcuseFailures() {
+    for (int i = 0; i < 100; i++) {
+      assertThat(attempt(GUESSER, 1)).isZero();
+      throttle.succeeded(GUESSER);
+    }
     attempt(GUESSER, 100);
     throttle.succeeded(GUESSER);
-    assertThat(attempt(GUESSER, LoginThrottle.FREE_ATTEMPTS)).isZero();
+    assertThat(attempt(GUESSER, 2)).isEqualTo(500);
+  }
+
+  @Test
+  void timeEndsThePauses() {
     attempt(GUESSER, 100);
-    now += LoginThrottle.PAUSE_MAX.plus(LoginThrottle.MEMORY).toNanos() + 1;
+    now += Duration.ofDays(1).toNanos();
     assertThat(attempt(GUESSER, LoginThrottle.FREE_ATTEMPTS)).isZero();
+    assertThat(attempt(GUESSER, 1)).isEqualTo(500);
   }
 
   @Test
   void forgetsTheOldestGuesser() {
     attempt(GUESSER, 100);
-    for (int i = 0; i < LoginThrottle.COUNTS_MAX; i++) {
+    for (int i = 0; i < LoginThrottle.BUCKETS_MAX; i++) {
       throttle.attempt(Bytes.ofLong(i), now);
     }
     assertThat(throttle.attempt(GUESSER, now)).isZero();

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 
 /** Passwords, mostly at the lowest cost. */
 class PasswordHasherTest {
-  @AutoClose private final PasswordHasher hasher = new PasswordHasher(LoginSettings.COST_MIN, 1);
+  /** Its clock stands still, so no failed login is ever forgiven. */
+  @AutoClose
+  private final PasswordHasher hasher = new PasswordHasher(LoginSettings.COST_MIN, 1, () -> 0);
 
   private static <T> T result(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(WaitLimit.MAX.toSeconds(), SECONDS).join();
@@ -83,6 +85,35 @@ class PasswordHasherTest {
     assertThat(logIn("secret", hash).toCompletableFuture()).isCompletedWithValue(true);
     Bytes changed = result(hasher.hash("changed"));
     assertThat(result(logIn("secret", changed))).isFalse();
+  }
+
+  @Test
+  void repeatedOldPasswordDoesNotDelayTheNewOne() {
+    Bytes hash = result(hasher.hash("new"));
+    assertThat(result(logIn("old", hash))).isFalse();
+    for (int i = 0; i < 100; i++) {
+      assertThat(logIn("old", hash).toCompletableFuture()).isCompletedWithValue(false);
+    }
+    assertThat(result(logIn("new", hash))).isTrue();
+    assertThat(logIn("new", hash).toCompletableFuture()).isCompletedWithValue(true);
+  }
+
+  @Test
+  void wrongPasswordIsRightOnceItHasBeenSet() {
+    assertThat(result(logIn("next", result(hasher.hash("secret"))))).isFalse();
+    assertThat(result(logIn("next", result(hasher.hash("next"))))).isTrue();
+  }
+
+  @Test
+  void refusalsDoNotTellAGuesserWhichPasswordIsInUse() {
+    Bytes hash = result(hasher.hash("secret"));
+    assertThat(result(logIn("secret", hash))).isTrue();
+    IntStream.range(0, 100).forEach(i -> logIn("guess" + i, hash));
+    for (String password : List.of("another guess", "secret")) {
+      assertThatThrownBy(() -> result(logIn(password, hash)))
+          .hasMessageEndingWith(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
+    }
+    assertThat(result(hasher.verify("alice", "secret", hash, "10.0.0.2"))).isTrue();
   }
 
   @Test
