@@ -2,6 +2,8 @@ package io.quorate.server;
 
 import static java.util.stream.Collectors.toList;
 
+import io.quorate.base.EtcdError;
+import io.quorate.base.Redirects;
 import io.quorate.net.grpc.CallMetrics;
 import io.quorate.net.grpc.GrpcLimits;
 import io.quorate.net.grpc.GrpcServer;
@@ -36,6 +38,7 @@ import io.quorate.server.gateway.JsonGateway;
 import io.quorate.server.gateway.WebGateway;
 import io.quorate.server.ops.http.EtcdHttp;
 import io.quorate.server.ops.http.PeerHttp;
+import io.quorate.server.ops.http.PendingChecks;
 import io.quorate.server.ops.traffic.Traffic;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -62,6 +65,7 @@ final class ClientPorts {
   private final List<GrpcServer> servers = new ArrayList<>();
   private final List<GrpcServer> httpServers = new ArrayList<>();
   private final RedirectInterceptor redirects;
+  private final PendingChecks checks = new PendingChecks();
 
   ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
     this.node = node;
@@ -87,6 +91,9 @@ final class ClientPorts {
     if (isWithdrawn) {
       // A quiet watch would otherwise resume after its last event, which may be compacted.
       node.watches().tell(new WatchActor.NotifyProgress());
+      checks.refuse(Redirects.WITHDRAWN);
+    } else {
+      checks.resume();
     }
     Runnable change = () -> ofApi.forEach(server -> server.setWithdrawn(isWithdrawn));
     node.watches().tell(new WatchActor.Fence(change));
@@ -108,6 +115,7 @@ final class ClientPorts {
 
   /** Closes all ports; running calls may continue for {@code grace}. */
   CompletableFuture<Void> stop(Duration grace) {
+    checks.refuse(EtcdError.STOPPED.text());
     return CompletableFuture.allOf(
         allServers()
             .map(server -> server.stop(grace).toCompletableFuture())
@@ -143,7 +151,8 @@ final class ClientPorts {
             fleet::view,
             sources,
             new EtcdHttp.Versions(Version.ETCD, Version.QUORATE),
-            settings.profiled());
+            settings.profiled(),
+            checks);
     node.cluster()
         .serveHttp(
             new PlainHttp(clients, new PeerHttp(node.state(), node.requests(), Version.ETCD))

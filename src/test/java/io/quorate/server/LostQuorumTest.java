@@ -8,6 +8,10 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
 import io.quorate.tools.utl.UtlRun;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -104,5 +108,28 @@ class LostQuorumTest {
         Client client = client(member)) {
       assertThat(get(client.cluster().members())).hasSize(2);
     }
+  }
+
+  @Test
+  void healthCheckThatWaitsIsAnsweredWhenTheMemberStops() throws Exception {
+    // The check would time out after minutes.
+    try (TestMember member = TestMember.start(dir, "--election-timeout=50000");
+        Client client = client(member)) {
+      get(client.cluster().add(NOBODY, false));
+      CompletionStage<HttpResponse<String>> check = fetch(member, "/readyz");
+      await().until(() -> get(fetch(member, "/metrics")).body().contains("type=\"readyz\""));
+      get(member.member().stop());
+      assertThat(get(check).statusCode()).isEqualTo(503);
+      assertThat(get(check).body())
+          .contains("linearizable_read failed: etcdserver: server stopped");
+    }
+  }
+
+  private static CompletionStage<HttpResponse<String>> fetch(TestMember of, String path) {
+    URI uri = URI.create("http://127.0.0.1:" + of.clients() + path);
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .build()
+        .sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
   }
 }

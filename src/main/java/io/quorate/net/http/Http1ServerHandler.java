@@ -47,7 +47,8 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
   private long pipelinedBytes;
   private ChannelHandlerContext ctx;
   private @Nullable Http1Exchange exchange;
-  private boolean isForOperators;
+  // A first request that has only begun to arrive may be a health check.
+  private boolean isForOperators = true;
   private boolean isResponded;
 
   private boolean isLast;

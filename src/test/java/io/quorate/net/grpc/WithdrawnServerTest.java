@@ -152,4 +152,18 @@ class WithdrawnServerTest {
       }
     }
   }
+
+  @Test
+  void answersAProbeThatHasOnlyBegunToArrive() throws IOException {
+    try (Socket probe = send("GET /health HT")) {
+      TestCall call = hold();
+      server.server().setWithdrawn(true);
+      assertThat(call.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+      String rest = "TP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+      probe.getOutputStream().write(rest.getBytes(StandardCharsets.US_ASCII));
+      await().until(() -> probes.size() == 1);
+      probes.remove().send(503, "", new byte[0]);
+      assertThat(probe.getInputStream().readAllBytes()).asString().startsWith("HTTP/1.1 503");
+    }
+  }
 }

@@ -38,13 +38,15 @@ public final class EtcdHttp implements HttpRoutes {
    * @param fleet returns the current view of the fleet
    * @param sources metrics besides those of the member and of HTTP
    * @param profiled whether to serve the paths of {@code --enable-pprof}
+   * @param checks holds the health checks that wait for a read
    */
   public EtcdHttp(
       Node node,
       Supplier<FleetView> fleet,
       List<MetricsSource> sources,
       Versions versions,
-      boolean profiled) {
+      boolean profiled,
+      PendingChecks checks) {
     this.node = node;
     this.profiles = profiled ? new ProfilePages(node.threads().readerPool()) : HttpRoutes.NONE;
     this.fleet = fleet;
@@ -55,7 +57,8 @@ public final class EtcdHttp implements HttpRoutes {
                 node.readiness()::isQuarantined,
                 node.readiness()::isReadReplica,
                 node.readiness()::lacksSpace,
-                node.readAccess()));
+                node.readAccess()),
+            checks);
     List<MetricsSource> counted = new ArrayList<>(sources);
     counted.add(health);
     this.metrics = new MetricsPage(node, fleet, versions, counted);

@@ -22,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class HealthPaths implements HttpRoutes, MetricsSource {
   private final HealthSource facts;
+  private final PendingChecks pending;
   private final HealthChecks livez;
   private final HealthChecks readyz;
   private final Counter healthy = new Counter();
   private final Counter unhealthy = new Counter();
 
-  HealthPaths(HealthSource facts) {
+  HealthPaths(HealthSource facts, PendingChecks pending) {
+    this.pending = pending;
     this.facts = facts;
     this.livez =
         new HealthChecks("livez")
@@ -58,7 +60,11 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
     if (!serializable && facts.lacksSpace()) {
       return completed(DiskFullException.REASON);
     }
-    return outcome(facts.read(serializable));
+    return read(serializable);
+  }
+
+  private CompletionStage<String> read(boolean serializable) {
+    return serializable ? outcome(facts.read(true)) : pending.run(() -> outcome(facts.read(false)));
   }
 
   /** Completes with the reason why {@code read} failed, or with an empty string. */
@@ -100,7 +106,7 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
     } else if (!serializable && !facts.hasLeader()) {
       health(reply, "RAFT NO LEADER");
     } else {
-      outcome(facts.read(serializable))
+      read(serializable)
           .thenAccept(why -> health(reply, why.isEmpty() ? "" : "RANGE ERROR:" + why));
     }
   }

@@ -25,7 +25,8 @@ class HealthPathsTest {
           + "[+]non_learner ok\n";
 
   private final FakeHealthSource facts = new FakeHealthSource();
-  private final HealthPaths paths = new HealthPaths(facts);
+  private final PendingChecks checks = new PendingChecks();
+  private final HealthPaths paths = new HealthPaths(facts, checks);
 
   private static final class FakeHealthSource implements HealthSource {
     private List<Alarm> alarms = List.of();
@@ -288,5 +289,22 @@ class HealthPathsTest {
             "\netcd_server_healthchecks_total{name=\"non_learner\",status=\"success\","
                 + "type=\"readyz\"} 1\n")
         .doesNotContain("livez");
+  }
+
+  @Test
+  void memberThatClosesItsConnectionsFailsLinearizableChecksFirst() throws Exception {
+    String failed = bad("{\"health\":\"false\",\"reason\":\"RANGE ERROR:gone\"}");
+    facts.global = new CompletableFuture<>();
+    RecordingReply waiting = ask("GET", "/health?serializable=false");
+    assertThat(waiting.answers).isEmpty();
+    checks.refuse("gone");
+    assertThat(waiting.answers).containsExactly(failed);
+    assertThat(get("/health")).isEqualTo(failed);
+    assertThat(get("/readyz")).contains("[-]linearizable_read failed: gone");
+    assertThat(get("/livez")).isEqualTo(good("ok\n"));
+    facts.global.complete("");
+    assertThat(waiting.answers).hasSize(1);
+    checks.resume();
+    assertThat(get("/readyz")).isEqualTo(good("ok\n"));
   }
 }
