@@ -7,7 +7,9 @@ enum ConnectionType {
   /** One bulk transfer. */
   BULK_TRANSFER(2, LinkLimits.CHUNK_BYTES_MAX),
   /** Requests of the member that dialled, and their responses. */
-  REQUEST(3, LinkLimits.REQUEST_BYTES_MAX);
+  REQUEST(3, LinkLimits.REQUEST_BYTES_MAX),
+  /** Carries a connection of another type in the opposite direction; see {@link Callbacks}. */
+  CALLBACK(4, 0);
 
   private final int code;
   private final int payloadBytesMax;

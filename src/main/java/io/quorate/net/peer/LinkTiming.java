@@ -49,6 +49,9 @@ public record LinkTiming(
   /** How many times as long a member waits to redial before its first handshake. */
   private static final int COLD_FACTOR = 6;
 
+  /** How many times the longest pause lies between two checks of unreachable URLs. */
+  private static final int URL_CHECK_FACTOR = 10;
+
   /** Checks that keep-alives prevent idle timeouts. */
   public LinkTiming {
     Check.that(
@@ -66,5 +69,10 @@ public record LinkTiming(
   /** How long the other side may take from the start of a connection to its preface. */
   Duration openTimeout(boolean tls) {
     return tls ? prefaceTimeout.multipliedBy(TLS_FACTOR) : prefaceTimeout;
+  }
+
+  /** How often the URLs of a peer are dialled while {@link Callbacks} stand in for them. */
+  Duration urlCheckInterval() {
+    return backoffMax.multipliedBy(URL_CHECK_FACTOR);
   }
 }

@@ -10,9 +10,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.KillSwitches;
@@ -37,7 +38,7 @@ final class PeerAcceptor {
   private final RefusalLog refusals;
   private final OpenConnections open;
   private final PeerMetrics metrics;
-  private final LongConsumer onRaftConnection;
+  private final Peers peers;
   private final Map<Long, Set<InboundConnection>> connections = new HashMap<>();
   // The connections that are not known to be those of members, the oldest first.
   private final Set<InboundConnection> unidentified = new LinkedHashSet<>();
@@ -45,28 +46,43 @@ final class PeerAcceptor {
   private int transfers;
   private volatile @Nullable HttpFlow http;
 
+  /** The outbound side of the members that connect to this one. */
+  interface Peers {
+    /** A Raft connection of {@code member} was accepted. */
+    void onRaftConnection(long member);
+
+    /** {@code member} has offered to call back. */
+    void onOffer(long member, Callbacks.Offer offer);
+
+    /** The callbacks of {@code member}; empty unless it is being dialled. */
+    Optional<Callbacks> callbacks(long member);
+  }
+
   /** An accepted connection. */
   private static final class InboundConnection {
     private final SharedKillSwitch kill = KillSwitches.shared("inbound");
+    private final SendQueue queue = new SendQueue();
     private final long sequence;
+    private final boolean tls;
+    // The member that this one has called back on the connection, if it has.
+    private final OptionalLong called;
     private @Nullable Preface preface;
     private PeerTraffic traffic = new PeerTraffic();
 
-    InboundConnection(long sequence) {
+    InboundConnection(long sequence, boolean tls, OptionalLong called) {
       this.sequence = sequence;
+      this.tls = tls;
+      this.called = called;
     }
   }
 
-  /**
-   * @param onRaftConnection is told the sender of each Raft connection that is accepted
-   */
   PeerAcceptor(
       PeerTransport.Settings settings,
       LinkListener listener,
       RefusalLog refusals,
       OpenConnections open,
       PeerMetrics metrics,
-      LongConsumer onRaftConnection) {
+      Peers peers) {
     this.cluster = settings.clusterId();
     this.member = settings.memberId();
     this.timing = settings.timing();
@@ -74,13 +90,23 @@ final class PeerAcceptor {
     this.refusals = refusals;
     this.open = open;
     this.metrics = metrics;
-    this.onRaftConnection = onRaftConnection;
+    this.peers = peers;
   }
 
   /** The flow that serves a connection from {@code address}. */
   Flow<ByteString, ByteString, NotUsed> accept(String address, boolean tls) {
-    HttpFlow served = http;
-    InboundConnection inbound = new InboundConnection(accepted.incrementAndGet());
+    return serve(address, tls, OptionalLong.empty());
+  }
+
+  /** The flow that serves {@code peer}, which this member has called back at {@code url}. */
+  Flow<ByteString, ByteString, NotUsed> serveCallback(long peer, PeerUrl url) {
+    return serve(url.host(), false, OptionalLong.of(peer));
+  }
+
+  private Flow<ByteString, ByteString, NotUsed> serve(
+      String address, boolean tls, OptionalLong called) {
+    HttpFlow served = called.isEmpty() ? http : null;
+    InboundConnection inbound = new InboundConnection(accepted.incrementAndGet(), tls, called);
     limitUnidentified(address, inbound);
     Flow<ByteString, ByteString, NotUsed> flow =
         Flow.of(ByteString.class)
@@ -130,6 +156,7 @@ final class PeerAcceptor {
     try {
       preface = Preface.decode(Bytes.wrap(first.get(0).toArrayUnsafe()));
       check(preface);
+      checkCalled(preface, inbound.called);
       if (!preface.isFromNonMember()) {
         admit(preface, inbound);
       }
@@ -142,15 +169,19 @@ final class PeerAcceptor {
           Sink.ignore(), Source.single(Frames.of(Preface.refused(refused))));
     }
     if (preface.type() == ConnectionType.RAFT) {
-      onRaftConnection.accept(preface.sender());
+      peers.onRaftConnection(preface.sender());
     }
-    int bytesMax =
-        preface.isFromNonMember()
-            ? LinkLimits.NON_MEMBER_REQUEST_BYTES_MAX
-            : preface.type().payloadBytesMax();
-    return Frames.split(bytesMax)
-        .via(protocol(preface, inbound.traffic))
+    return protocol(preface, inbound)
         .prepend(Source.single(Frames.of(Preface.accepted(listener.incarnation()))));
+  }
+
+  private static void checkCalled(Preface preface, OptionalLong called) {
+    if (called.isPresent()
+        && (preface.sender() != called.getAsLong() || preface.type() == ConnectionType.CALLBACK)) {
+      throw new RefusedException(
+          Refusal.WRONG_CONNECTION_TYPE,
+          "unexpected preface on a callback to member " + hex(called.getAsLong()));
+    }
   }
 
   private void check(Preface preface) {
@@ -206,20 +237,44 @@ final class PeerAcceptor {
     return inbound.preface != null && inbound.preface.type() == ConnectionType.RAFT;
   }
 
-  private Flow<ByteString, ByteString, NotUsed> protocol(Preface preface, PeerTraffic traffic) {
+  private Flow<ByteString, ByteString, NotUsed> protocol(
+      Preface preface, InboundConnection inbound) {
     Duration keepAlive = timing.keepAlive();
-    SendQueue queue = new SendQueue();
+    SendQueue queue = inbound.queue;
+    PeerTraffic traffic = inbound.traffic;
+    Flow<ByteString, ByteString, NotUsed> frames =
+        Frames.split(
+            preface.isFromNonMember()
+                ? LinkLimits.NON_MEMBER_REQUEST_BYTES_MAX
+                : preface.type().payloadBytesMax());
     return switch (preface.type()) {
       case RAFT ->
-          Frames.through(
+          frames.via(
               new PeerConnectionStage(
-                  queue, frame -> onMessage(preface, frame, traffic), keepAlive, traffic));
+                  queue, frame -> onRaftFrame(preface, frame, inbound), keepAlive, traffic));
       case REQUEST -> {
         PeerRequestServer server = new PeerRequestServer(preface, listener, queue);
-        yield Frames.through(new PeerConnectionStage(queue, server::onFrame, keepAlive, traffic));
+        yield frames.via(new PeerConnectionStage(queue, server::onFrame, keepAlive, traffic));
       }
-      case BULK_TRANSFER -> BulkTransfer.receiver(preface.sender(), listener, keepAlive, traffic);
+      case BULK_TRANSFER ->
+          frames.via(BulkTransfer.receiver(preface.sender(), listener, keepAlive, traffic));
+      // A callback may arrive after its call was abandoned.
+      case CALLBACK ->
+          peers
+              .callbacks(preface.sender())
+              .flatMap(callbacks -> callbacks.take(inbound.tls))
+              .map(Callbacks.Call::flow)
+              .orElseGet(() -> Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty()));
     };
+  }
+
+  private void onRaftFrame(Preface preface, ByteString frame, InboundConnection inbound) {
+    if (Callbacks.isSignal(frame)) {
+      peers.onOffer(
+          preface.sender(), new Callbacks.Offer(inbound.sequence, inbound.queue, inbound.tls));
+    } else {
+      onMessage(preface, frame, inbound.traffic);
+    }
   }
 
   private void onMessage(Preface preface, ByteString frame, PeerTraffic traffic) {
@@ -241,9 +296,10 @@ final class PeerAcceptor {
   }
 
   private void ended(String address, InboundConnection inbound, @Nullable Throwable error) {
+    Preface preface;
     synchronized (this) {
       unidentified.remove(inbound);
-      Preface preface = inbound.preface;
+      preface = inbound.preface;
       if (preface != null) {
         Set<InboundConnection> ofSender = connections.get(preface.sender());
         if (ofSender != null && ofSender.remove(inbound) && ofSender.isEmpty()) {
@@ -254,6 +310,10 @@ final class PeerAcceptor {
           inbound.traffic.receivedFailures.increment();
         }
       }
+    }
+    inbound.queue.close();
+    if (preface != null) {
+      peers.callbacks(preface.sender()).ifPresent(Callbacks::onConnectionEnded);
     }
     Throwable cause = PeerDialer.cause(error);
     if (cause instanceof RefusedException refused) {

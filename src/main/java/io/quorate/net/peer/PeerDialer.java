@@ -6,16 +6,18 @@ import io.quorate.net.sockets.ConnectionRefusedException;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.platform.threads.Failures;
 import java.net.ConnectException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SharedKillSwitch;
@@ -45,6 +47,14 @@ final class PeerDialer {
     void check(long member, long incarnation);
   }
 
+  /** What follows the preface on a connection. */
+  interface Protocol {
+    /** Nothing follows: the connection only shows that the peer accepts one. */
+    Protocol NONE = accepted -> Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
+
+    Flow<ByteString, ByteString, ?> open(Attempt accepted);
+  }
+
   PeerDialer(
       PeerSockets sockets,
       Materializer materializer,
@@ -72,6 +82,8 @@ final class PeerDialer {
     private volatile boolean accepted;
     private volatile boolean finishedByPeer;
     private volatile boolean closedHere;
+    private volatile boolean takesCallbacks;
+    private volatile Runnable onClose = () -> {};
 
     /**
      * Completes at the end of the connection; fails with the reason unless one side just closed it.
@@ -110,6 +122,12 @@ final class PeerDialer {
     void close() {
       closedHere = true;
       kill.shutdown();
+      onClose.run();
+    }
+
+    /** Whether the other side, which has accepted, understands an offer to call back. */
+    boolean takesCallbacks() {
+      return takesCallbacks;
     }
 
     /** Closes the connection unless {@link #hasHeard}. If this returns true, it never opens. */
@@ -139,10 +157,14 @@ final class PeerDialer {
   }
 
   /**
-   * Connects to {@code url} and sends {@code preface}. When the other side accepts, {@code then}
-   * creates the flow that reads frames, with their lengths, and writes bytes.
+   * Connects by {@code route} and sends {@code preface}. When the other side accepts, {@code then}
+   * creates the flow that reads frames, with their lengths, and writes bytes. That of a callback
+   * reads bytes.
    */
-  Attempt dial(PeerUrl url, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
+  Attempt dial(Route route, Preface preface, Protocol then) {
+    if (!(route instanceof PeerUrl url)) {
+      return awaitCallback((Callbacks) route, preface, then);
+    }
     Attempt attempt = connect(url, preface, then);
     if (!preface.isFromNonMember()) {
       new SilenceCheck(attempt, url, preface).schedule();
@@ -170,7 +192,7 @@ final class PeerDialer {
     SilenceCheck(Attempt attempt, PeerUrl url, Preface of) {
       this.attempt = attempt;
       this.url = url;
-      this.preface = new Preface(ConnectionType.REQUEST, of.cluster(), of.sender(), of.receiver());
+      this.preface = of.withType(ConnectionType.REQUEST);
     }
 
     void schedule() {
@@ -194,9 +216,9 @@ final class PeerDialer {
             connect(
                 url,
                 preface,
-                () -> {
+                accepted -> {
                   attempt.closeIfSilentSince(chunks);
-                  return Flow.fromSinkAndSourceCoupled(Sink.ignore(), Source.empty());
+                  return Protocol.NONE.open(accepted);
                 });
         probes.put(place, probe);
       }
@@ -205,39 +227,80 @@ final class PeerDialer {
     }
   }
 
-  private Attempt connect(
-      PeerUrl url, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
+  private Attempt connect(PeerUrl url, Preface preface, Protocol then) {
     Attempt attempt = new Attempt();
-    Flow<ByteString, ByteString, NotUsed> flow =
-        Flow.of(ByteString.class)
-            .via(new PrefaceStage(timing, url.tls(), false, () -> attempt.finishedByPeer = true))
-            .flatMapPrefix(
-                1,
-                first -> {
-                  responseCheck.check(preface.receiver(), readResponse(first));
-                  attempt.accept();
-                  isWarm = true;
-                  return Frames.split(preface.type().payloadBytesMax()).via(then.get());
-                })
-            .prepend(Source.single(Frames.of(preface.encode())))
-            .via(attempt.kill.flow());
     sockets
         .dial(url, timing.connectTimeout(), attempt.chunks::incrementAndGet)
         .join(
-            open.track(
-                flow,
-                attempt::close,
-                (done, error) -> {
-                  logRefusal(url, attempt, error);
-                  if (error == null) {
-                    attempt.ended.complete(done);
-                  } else {
-                    attempt.ended.completeExceptionally(error);
-                  }
-                }))
+            tracked(
+                attempt,
+                opening(attempt, url.tls(), preface, then),
+                error -> logRefusal(url, attempt, error)))
         .withAttributes(PeerSockets.PRIORITY)
         .run(materializer);
     return attempt;
+  }
+
+  /** The acceptor runs the flow when the callback arrives. Otherwise it runs on a failed source. */
+  private Attempt awaitCallback(Callbacks callbacks, Preface preface, Protocol then) {
+    Attempt attempt = new Attempt();
+    Flow<ByteString, ByteString, NotUsed> flow =
+        tracked(attempt, opening(attempt, false, preface, then), error -> {});
+    Callbacks.Call call =
+        new Callbacks.Call(
+            flow,
+            why -> Source.<ByteString>failed(why).via(flow).to(Sink.ignore()).run(materializer));
+    attempt.onClose = () -> callbacks.abandon(call, closedBeforeOpen());
+    Duration timeout = timing.openTimeout(callbacks.usesTls());
+    LinkException late =
+        new LinkException(
+            LinkException.Reason.TIMED_OUT, "no callback within " + timeout.toMillis() + " ms");
+    Cancellable timer =
+        materializer.scheduleOnce(
+            FiniteDuration.fromNanos(timeout.toNanos()), () -> callbacks.abandon(call, late));
+    attempt.ended().whenComplete((done, error) -> timer.cancel());
+    callbacks.request(call);
+    return attempt;
+  }
+
+  /** Sends the preface, checks the response, and continues with {@code then}. */
+  private Flow<ByteString, ByteString, NotUsed> opening(
+      Attempt attempt, boolean tls, Preface preface, Protocol then) {
+    return Flow.of(ByteString.class)
+        .via(new PrefaceStage(timing, tls, false, () -> attempt.finishedByPeer = true))
+        .flatMapPrefix(
+            1,
+            first -> {
+              Preface.Acceptance response = readResponse(first);
+              responseCheck.check(preface.receiver(), response.incarnation());
+              attempt.takesCallbacks = response.takesCallbacks();
+              attempt.accept();
+              isWarm = true;
+              Flow<ByteString, ByteString, NotUsed> input =
+                  preface.type() == ConnectionType.CALLBACK
+                      ? Flow.of(ByteString.class)
+                      : Frames.split(preface.type().payloadBytesMax());
+              return input.via(then.open(attempt));
+            })
+        .prepend(Source.single(Frames.of(preface.encode())))
+        .via(attempt.kill.flow());
+  }
+
+  private Flow<ByteString, ByteString, NotUsed> tracked(
+      Attempt attempt,
+      Flow<ByteString, ByteString, NotUsed> flow,
+      Consumer<@Nullable Throwable> beforeEnd) {
+    return open.track(
+        flow,
+        attempt::close,
+        (done, error) -> {
+          beforeEnd.accept(error);
+          if (error == null) {
+            attempt.ended.complete(done);
+          } else {
+            attempt.ended.completeExceptionally(error);
+          }
+        });
   }
 
   /** Logs {@code error} if it says that no connection to {@code url} was established. */
@@ -268,7 +331,7 @@ final class PeerDialer {
     }
   }
 
-  private static long readResponse(List<ByteString> first) {
+  private static Preface.Acceptance readResponse(List<ByteString> first) {
     if (first.isEmpty()) {
       throw new LinkException(LinkException.Reason.UNREACHABLE, "closed without a response");
     }
@@ -276,38 +339,33 @@ final class PeerDialer {
   }
 
   /**
-   * Tries {@code urls} in turn until one accepts. The stage completes at the end of that
+   * Tries {@code routes} in turn until one accepts. The stage completes at the end of that
    * connection, and fails with {@link LinkException} if it broke or none was accepted.
    */
-  CompletionStage<Done> dialAny(
-      List<PeerUrl> urls, Preface preface, Supplier<Flow<ByteString, ByteString, ?>> then) {
-    if (urls.isEmpty()) {
+  CompletionStage<Done> dialAny(List<? extends Route> routes, Preface preface, Protocol then) {
+    if (routes.isEmpty()) {
       return CompletableFuture.failedFuture(
           new LinkException(LinkException.Reason.UNREACHABLE, "no such member"));
     }
-    PeerUrl url = urls.get(0);
-    Attempt attempt = dial(url, preface, then);
+    Attempt attempt = dial(routes.get(0), preface, then);
     return attempt
         .ended()
-        .handle((done, error) -> next(urls, preface, then, new Outcome(attempt, error)))
+        .handle((done, error) -> next(routes, preface, then, new Outcome(attempt, error)))
         .thenCompose(stage -> stage);
   }
 
   private record Outcome(Attempt attempt, @Nullable Throwable error) {}
 
   private CompletionStage<Done> next(
-      List<PeerUrl> urls,
-      Preface preface,
-      Supplier<Flow<ByteString, ByteString, ?>> then,
-      Outcome outcome) {
+      List<? extends Route> routes, Preface preface, Protocol then, Outcome outcome) {
     Throwable error = outcome.error();
     if (outcome.attempt().wasAccepted()) {
       return error == null
           ? CompletableFuture.completedFuture(Done.getInstance())
           : CompletableFuture.failedFuture(failure(LinkException.Reason.BROKEN, error));
     }
-    if (urls.size() > 1) {
-      return dialAny(urls.subList(1, urls.size()), preface, then);
+    if (routes.size() > 1) {
+      return dialAny(routes.subList(1, routes.size()), preface, then);
     }
     return CompletableFuture.failedFuture(
         error == null ? closedBeforeOpen() : failure(LinkException.Reason.UNREACHABLE, error));

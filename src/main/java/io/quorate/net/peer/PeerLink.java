@@ -1,18 +1,29 @@
 package io.quorate.net.peer;
 
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The Raft connection to one peer: dialled until it is open, and again whenever it breaks. Attempts
  * run one after the other, so there is never more than one connection. Events are reported in their
- * order. Thread-safe.
+ * order.
+ *
+ * <p>If every URL has failed since the peer connected to this member, the link uses {@link
+ * Callbacks}, and returns to the URLs as soon as one of them accepts a connection. Thread-safe.
  */
 final class PeerLink {
+  private static final Logger LOG = FieldLogger.of(PeerLink.class);
+
   /** Receives the events of a link. */
   interface Listener {
     void onUp(long member);
@@ -21,6 +32,9 @@ final class PeerLink {
 
     /** The link was stopped: no events follow unless it is started again. */
     void onStopped(long member);
+
+    /** The flow that serves {@code member}, which has asked to be called back at {@code url}. */
+    Flow<ByteString, ByteString, NotUsed> serveCallback(long member, PeerUrl url);
   }
 
   /** The state of a link. */
@@ -32,7 +46,7 @@ final class PeerLink {
   /** The link waits for the next attempt. */
   private record Waiting(Cancellable timer) implements State {}
 
-  /** The link dials a URL, or is open. */
+  /** The link tries a route, or is open. */
   private record Trying(PeerDialer.Attempt attempt) implements State {}
 
   private final long member;
@@ -42,6 +56,8 @@ final class PeerLink {
   private final Listener listener;
   private final PeerTraffic traffic;
   private final ListenerCallQueue events = new ListenerCallQueue();
+  private final Callbacks callbacks = new Callbacks();
+  private final Semaphore callbacksToPeer = new Semaphore(Callbacks.CONNECTIONS_MAX);
 
   private State state = new Stopped();
   private List<PeerUrl> urls = List.of();
@@ -57,10 +73,12 @@ final class PeerLink {
   private long probedNanos;
   // For how many more attempts a refusal counts: until each URL was tried again.
   private int refusalLifetime;
+  // How many URLs in a row have failed since the peer connected.
+  private int failedUrls;
   private volatile @Nullable Open open;
 
   /** An open connection. */
-  private record Open(SendQueue queue, long sinceNanos) {}
+  private record Open(Route route, SendQueue queue, long sinceNanos) {}
 
   PeerLink(
       long member,
@@ -82,6 +100,21 @@ final class PeerLink {
   /** The URLs that are tried; none if the link was stopped. */
   synchronized List<PeerUrl> urls() {
     return urls;
+  }
+
+  /** The routes for further connections to the peer. */
+  List<? extends Route> routes() {
+    return usesCallback() ? List.of(callbacks) : urls();
+  }
+
+  /** Whether the connection is open, and the peer has dialled it. */
+  boolean usesCallback() {
+    Open now = open;
+    return now != null && now.route() instanceof Callbacks;
+  }
+
+  Callbacks callbacks() {
+    return callbacks;
   }
 
   /** Whether the connection is open. */
@@ -118,7 +151,9 @@ final class PeerLink {
       return;
     }
     urls = newUrls;
+    callbacks.standInFor(newUrls);
     nextUrl = 0;
+    failedUrls = 0;
     answering = false;
     backoff = dialer.timing().backoffMin();
     if (state instanceof Trying trying) {
@@ -154,6 +189,7 @@ final class PeerLink {
    * @return whether the peer is dialled again
    */
   synchronized boolean onPeerConnected() {
+    failedUrls = 0;
     if (state instanceof Waiting waiting) {
       waiting.timer().cancel();
       answering = true;
@@ -165,6 +201,19 @@ final class PeerLink {
       return true;
     }
     return false;
+  }
+
+  /** The peer offers to call back. The URLs may have failed before this has arrived. */
+  synchronized void onOffer(Callbacks.Offer offer) {
+    callbacks.onOffer(offer);
+    if (state instanceof Waiting waiting && isCallbackDue()) {
+      waiting.timer().cancel();
+      attempt();
+    }
+  }
+
+  private boolean isCallbackDue() {
+    return failedUrls >= urls.size() && callbacks.isOffered();
   }
 
   /** Reports pending events. Do not call this under a lock. */
@@ -193,27 +242,94 @@ final class PeerLink {
   }
 
   private void attempt() {
-    PeerUrl url = urls.get(nextUrl);
-    nextUrl = (nextUrl + 1) % urls.size();
-    SendQueue queue = new SendQueue();
-    PeerDialer.Attempt attempt =
-        dialer.dial(
-            url,
-            preface,
-            () -> {
-              onOpen(queue);
-              return Frames.through(
-                  new PeerConnectionStage(queue, PeerLink::refuse, keepAlive(), traffic));
-            });
+    Route route = nextRoute();
+    PeerDialer.Attempt attempt = dialer.dial(route, preface, accepted -> protocol(route, accepted));
     state = new Trying(attempt);
+    if (route instanceof PeerUrl url && url.tls()) {
+      schedule(dialer.timing().prefaceTimeout(), () -> giveUpIfSilent(attempt));
+    }
     attempt
         .ended()
         .whenComplete(
             (done, error) -> {
-              dialer.logFailedDial(url, error);
-              onEnded(attempt, error);
+              if (route instanceof PeerUrl url) {
+                dialer.logFailedDial(url, error);
+              }
+              onEnded(route, attempt, error);
               events.dispatch();
             });
+  }
+
+  private Route nextRoute() {
+    if (isCallbackDue()) {
+      failedUrls = 0;
+      return callbacks;
+    }
+    PeerUrl url = urls.get(nextUrl);
+    nextUrl = (nextUrl + 1) % urls.size();
+    return url;
+  }
+
+  /** A peer that has completed a handshake with this member needs no minute for the next one. */
+  private synchronized void giveUpIfSilent(PeerDialer.Attempt attempt) {
+    if (isCurrent(attempt) && callbacks.isOffered() && attempt.closeIfSilent()) {
+      failedUrls++; // onEnded dials again
+    }
+  }
+
+  private boolean isCurrent(PeerDialer.Attempt attempt) {
+    return state instanceof Trying trying && trying.attempt().equals(attempt);
+  }
+
+  private void schedule(Duration delay, Runnable task) {
+    system.scheduler().scheduleOnce(delay, task, system.dispatcher());
+  }
+
+  private Flow<ByteString, ByteString, NotUsed> protocol(Route route, PeerDialer.Attempt accepted) {
+    SendQueue queue = new SendQueue();
+    Consumer<ByteString> reader = PeerLink::refuse;
+    if (!(route instanceof PeerUrl url)) {
+      LOG.atWarn()
+          .addKeyValue("remote-peer-id", Long.toHexString(member))
+          .addKeyValue("peer-urls", urls())
+          .log("cannot dial the peer; using connections that it dials");
+      scheduleUrlCheck(accepted);
+    } else if (accepted.takesCallbacks()) {
+      queue.offer(Callbacks.SIGNAL);
+      reader = frame -> callBack(url, frame);
+    }
+    onOpen(route, queue);
+    return Frames.through(new PeerConnectionStage(queue, reader, keepAlive(), traffic));
+  }
+
+  private void callBack(PeerUrl url, ByteString request) {
+    if (!Callbacks.isSignal(request)) {
+      refuse(request);
+    } else if (callbacksToPeer.tryAcquire()) {
+      Preface callback = preface.withType(ConnectionType.CALLBACK);
+      dialer
+          .dial(url, callback, accepted -> listener.serveCallback(member, url))
+          .ended()
+          .whenComplete((done, error) -> callbacksToPeer.release());
+    }
+  }
+
+  /** Dials the URLs from time to time, and closes {@code callback} once one of them works. */
+  private void scheduleUrlCheck(PeerDialer.Attempt callback) {
+    PeerDialer.Protocol onAccepted =
+        accepted -> {
+          callback.close(); // onEnded dials again
+          return PeerDialer.Protocol.NONE.open(accepted);
+        };
+    schedule(
+        dialer.timing().urlCheckInterval(),
+        () -> {
+          if (!callback.ended().toCompletableFuture().isDone()) {
+            dialer
+                .dialAny(urls(), preface.withType(ConnectionType.REQUEST), onAccepted)
+                .whenComplete((done, error) -> scheduleUrlCheck(callback));
+          }
+        });
   }
 
   private Duration keepAlive() {
@@ -230,7 +346,7 @@ final class PeerLink {
         "unexpected response of " + frame.size() + " bytes on a Raft connection");
   }
 
-  private void onOpen(SendQueue queue) {
+  private void onOpen(Route route, SendQueue queue) {
     synchronized (this) {
       if (urlsToProbe > 0) {
         urlsToProbe = 0;
@@ -238,22 +354,26 @@ final class PeerLink {
       }
       answering = false;
       wasOpen = true;
-      open = new Open(queue, System.nanoTime());
-      traffic.opened();
+      open = new Open(route, queue, System.nanoTime());
+      failedUrls = 0;
+      traffic.opened(route instanceof Callbacks);
       backoff = dialer.timing().backoffMin();
       events.add(() -> listener.onUp(member));
     }
     events.dispatch();
   }
 
-  private synchronized void onEnded(PeerDialer.Attempt attempt, @Nullable Throwable error) {
+  private synchronized void onEnded(
+      Route route, PeerDialer.Attempt attempt, @Nullable Throwable error) {
     if (attempt.wasAccepted()) {
       open = null;
       refusalLifetime = 0;
       traffic.closed();
       // A peer that accepts and closes at once must not be dialled repeatedly without a pause.
       long sinceProbe = System.nanoTime() - probedNanos;
+      // URLs that have refused connections all along say nothing about the peer's process.
       if (attempt.wasClosedByPeer(error)
+          && route instanceof PeerUrl
           && !urls.isEmpty()
           && sinceProbe >= probeTimeout().toNanos()) {
         probe();
@@ -275,7 +395,11 @@ final class PeerLink {
       urlsToProbe = 0;
       events.add(() -> listener.onDown(member, refused));
     }
-    Duration delay = attempt.wasClosedHere() ? Duration.ZERO : pauseAfter(attempt, error);
+    if (route instanceof PeerUrl && !attempt.wasClosedHere()) {
+      failedUrls = Math.min(failedUrls + 1, urls.size());
+    }
+    boolean isUrgent = attempt.wasClosedHere() || isCallbackDue();
+    Duration delay = isUrgent ? Duration.ZERO : pauseAfter(attempt, error);
     Duration longer = backoff.multipliedBy(2);
     Duration longest = dialer.timing().backoffMax();
     backoff = longer.compareTo(longest) < 0 ? longer : longest;
@@ -296,15 +420,12 @@ final class PeerLink {
     urlsToProbe = urls.size();
     probedNanos = System.nanoTime();
     int probe = ++probes;
-    system
-        .scheduler()
-        .scheduleOnce(
-            probeTimeout(),
-            () -> {
-              onProbeTimeout(probe);
-              events.dispatch();
-            },
-            system.dispatcher());
+    schedule(
+        probeTimeout(),
+        () -> {
+          onProbeTimeout(probe);
+          events.dispatch();
+        });
     scheduleNext(Duration.ZERO);
   }
 

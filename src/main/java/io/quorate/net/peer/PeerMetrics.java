@@ -52,6 +52,11 @@ public final class PeerMetrics implements MetricsSource {
         "Whether the link to a member is open.");
     peers.forEach((id, peer) -> page.sample(pair(id), peer.isOpen() ? 1 : 0));
     page.family(
+        "quorate_peer_url_unreachable",
+        MetricsText.Type.GAUGE,
+        "Whether a member is reached only through connections that it dials.");
+    peers.forEach((id, peer) -> page.sample(pair(id), peer.usesCallback() ? 1 : 0));
+    page.family(
         "etcd_network_disconnected_peers_total", MetricsText.Type.COUNTER, "Peer disconnections.");
     peers.forEach((id, peer) -> page.sample(pair(id), peer.disconnects.value()));
     page.family(

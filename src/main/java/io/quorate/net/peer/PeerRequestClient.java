@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerRequestClient {
   private final Preface preface;
-  private final Supplier<List<PeerUrl>> urls;
+  private final Supplier<List<? extends Route>> routes;
   private final ActorSystem system;
   private final PeerDialer dialer;
   private final PeerTraffic traffic;
@@ -44,12 +44,12 @@ final class PeerRequestClient {
 
   PeerRequestClient(
       Preface preface,
-      Supplier<List<PeerUrl>> urls,
+      Supplier<List<? extends Route>> routes,
       ActorSystem system,
       PeerDialer dialer,
       PeerTraffic traffic) {
     this.preface = preface;
-    this.urls = urls;
+    this.routes = routes;
     this.system = system;
     this.dialer = dialer;
     this.traffic = traffic;
@@ -126,9 +126,9 @@ final class PeerRequestClient {
     Duration keepAlive = dialer.timing().keepAlive();
     dialer
         .dialAny(
-            urls.get(),
+            routes.get(),
             preface,
-            () -> {
+            accepted -> {
               onOpen(target);
               return Frames.through(
                       new PeerConnectionStage(

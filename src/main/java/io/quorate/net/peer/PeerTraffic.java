@@ -20,6 +20,7 @@ final class PeerTraffic {
   final SnapshotCounters receiving = new SnapshotCounters();
   private final AtomicLong heartbeatNanos = new AtomicLong(NO_HEARTBEAT);
   private volatile boolean open;
+  private volatile boolean byCallback;
 
   /** Snapshots in one direction. */
   static final class SnapshotCounters {
@@ -41,7 +42,8 @@ final class PeerTraffic {
   }
 
   /** The Raft connection to the peer was opened. */
-  void opened() {
+  void opened(boolean isCallback) {
+    byCallback = isCallback;
     heartbeatNanos.set(NO_HEARTBEAT);
     open = true;
   }
@@ -54,6 +56,10 @@ final class PeerTraffic {
 
   boolean isOpen() {
     return open;
+  }
+
+  boolean usesCallback() {
+    return open && byCallback;
   }
 
   /** Starts a measurement at a heartbeat, unless an earlier one is still unanswered. */

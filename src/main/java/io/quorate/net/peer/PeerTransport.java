@@ -13,14 +13,18 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.SystemMaterializer;
+import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,7 +32,8 @@ import org.slf4j.Logger;
  * The connections of one member to its peers: the addresses it listens at, and for each peer a Raft
  * connection, which is dialled again whenever it breaks, one for requests, opened by the first
  * request, and one for each transfer. A member sends on the connections that it has dialled, and
- * receives on those that others have dialled. Thread-safe; no method blocks.
+ * receives on those that others have dialled, unless it needs {@link Callbacks}. Thread-safe; no
+ * method blocks.
  */
 public final class PeerTransport implements PeerNetwork {
   /** How long {@link #close} waits for the connections to close. */
@@ -108,7 +113,7 @@ public final class PeerTransport implements PeerNetwork {
             this::checkIncarnation);
     this.metrics = new PeerMetrics(settings.memberId());
     this.acceptor =
-        new PeerAcceptor(settings, listener, refusals, open, metrics, this::onPeerConnected);
+        new PeerAcceptor(settings, listener, refusals, open, metrics, new AcceptorAdapter());
   }
 
   private static Materializer materializer(ActorSystem system) {
@@ -190,18 +195,7 @@ public final class PeerTransport implements PeerNetwork {
     PeerLink link = new PeerLink(member, consensus, system, dialer, new ListenerAdapter(), traffic);
     Preface request = preface(ConnectionType.REQUEST, member);
     return new Peer(
-        link, new PeerRequestClient(request, link::urls, system, dialer, traffic), traffic);
-  }
-
-  /** The process of {@code member} is running, whatever the attempts to dial it have shown. */
-  private void onPeerConnected(long member) {
-    Peer peer = peers.get(member);
-    if (peer != null) {
-      if (peer.link().onPeerConnected()) {
-        peer.requests().closeUnlessOpen();
-      }
-      peer.link().dispatchEvents();
-    }
+        link, new PeerRequestClient(request, link::routes, system, dialer, traffic), traffic);
   }
 
   private void checkIncarnation(long member, long named) {
@@ -367,9 +361,9 @@ public final class PeerTransport implements PeerNetwork {
     Duration keepAlive = settings.timing().keepAlive();
     dialer
         .dialAny(
-            peer.link().urls(),
+            peer.link().routes(),
             preface(ConnectionType.BULK_TRANSFER, member),
-            () -> BulkTransfer.sender(header, counted(chunks, peer), result, keepAlive))
+            accepted -> BulkTransfer.sender(header, counted(chunks, peer), result, keepAlive))
         .whenComplete(
             (done, error) -> {
               Throwable cause = PeerDialer.cause(error);
@@ -430,11 +424,48 @@ public final class PeerTransport implements PeerNetwork {
             .toArray(CompletableFuture<?>[]::new));
   }
 
+  /** Tells the links what arrives on the connections of their peers. */
+  private final class AcceptorAdapter implements PeerAcceptor.Peers {
+    /** The process of {@code member} is running, whatever the attempts to dial it have shown. */
+    @Override
+    public void onRaftConnection(long member) {
+      Peer peer = peers.get(member);
+      if (peer != null) {
+        if (peer.link().onPeerConnected()) {
+          peer.requests().closeUnlessOpen();
+        }
+        peer.link().dispatchEvents();
+      }
+    }
+
+    @Override
+    public void onOffer(long member, Callbacks.Offer offer) {
+      Peer peer = peers.get(member);
+      if (peer != null) {
+        peer.link().onOffer(offer);
+      }
+    }
+
+    @Override
+    public Optional<Callbacks> callbacks(long member) {
+      return Optional.ofNullable(peers.get(member)).map(peer -> peer.link().callbacks());
+    }
+  }
+
   /** Passes events to the listener, and removes disconnected peers. */
   private final class ListenerAdapter implements PeerLink.Listener {
     @Override
     public void onUp(long member) {
+      Peer peer = peers.get(member);
+      if (peer != null && peer.link().usesCallback()) {
+        peer.requests().closeUnlessOpen();
+      }
       listener.onUp(member);
+    }
+
+    @Override
+    public Flow<ByteString, ByteString, NotUsed> serveCallback(long member, PeerUrl url) {
+      return acceptor.serveCallback(member, url);
     }
 
     @Override

@@ -18,7 +18,8 @@ import java.util.Optional;
  * @param address where to connect; a host is resolved for each connection
  * @param text the whole URL
  */
-public record PeerUrl(boolean tls, String host, int port, SocketAddress address, String text) {
+public record PeerUrl(boolean tls, String host, int port, SocketAddress address, String text)
+    implements Route {
   /** The host of a path, as in clients of gRPC. */
   private static final String THIS_MACHINE = "localhost";
 

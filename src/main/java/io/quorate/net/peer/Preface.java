@@ -29,6 +29,9 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
 
   private static final int MAGIC = 0x51524c4b; // QRLK
 
+  /** A bit of the byte of features in a response. */
+  private static final int TAKES_CALLBACKS = 1;
+
   /** Why a connection is refused. The codes never change. */
   enum Refusal {
     /** No valid preface arrived. */
@@ -80,6 +83,11 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
     return cluster == 0 && sender == 0 && receiver == 0;
   }
 
+  /** The preface of another connection between the same members. */
+  Preface withType(ConnectionType other) {
+    return new Preface(other, cluster, sender, receiver);
+  }
+
   /** The preface of a non-member. */
   static Preface ofNonMember() {
     return new Preface(ConnectionType.REQUEST, 0, 0, 0);
@@ -105,9 +113,17 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         });
   }
 
-  /** The response that accepts a connection. Earlier releases ignore the incarnation. */
+  /**
+   * A response that accepts a connection.
+   *
+   * @param incarnation that of the other side, see {@link IncarnationCheck}
+   * @param takesCallbacks whether the other side understands {@link Callbacks#SIGNAL}
+   */
+  record Acceptance(long incarnation, boolean takesCallbacks) {}
+
+  /** The response that accepts a connection. Earlier releases ignore the fields that they lack. */
   static Bytes accepted(long incarnation) {
-    return head(16).put(0).putLong(incarnation).toBytes();
+    return head(16).put(0).putLong(incarnation).put(TAKES_CALLBACKS).toBytes();
   }
 
   /** The response that refuses a connection. */
@@ -119,12 +135,8 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         .toBytes();
   }
 
-  /**
-   * Decodes a response; throws {@link RefusedException} unless it accepts the connection.
-   *
-   * @return the incarnation of the other side, see {@link IncarnationCheck}
-   */
-  static long readResponse(Bytes frame) {
+  /** Decodes a response; throws {@link RefusedException} unless it accepts the connection. */
+  static Acceptance readResponse(Bytes frame) {
     return read(
         frame,
         in -> {
@@ -132,7 +144,9 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
           if (code != 0) {
             throw new RefusedException(Refusal.of(code), LogSanitizer.sanitize(in.getText()));
           }
-          return in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong();
+          long incarnation = in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong();
+          int features = in.isAtEnd() ? 0 : in.get();
+          return new Acceptance(incarnation, (features & TAKES_CALLBACKS) != 0);
         });
   }
 

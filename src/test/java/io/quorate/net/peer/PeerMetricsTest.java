@@ -30,10 +30,10 @@ class PeerMetricsTest extends PeerFixture {
   @Test
   void aClosedConnectionEndsTheMeasurement() {
     PeerTraffic traffic = new PeerTraffic();
-    traffic.opened();
+    traffic.opened(false);
     traffic.heartbeatSent(1);
     traffic.closed();
-    traffic.opened();
+    traffic.opened(false);
     traffic.heartbeatAnswered(1_000_000_000);
     assertThat(traffic.roundTrip.count()).isZero();
     assertThat(traffic.disconnects.value()).isEqualTo(1);

@@ -64,9 +64,12 @@ class PrefaceTest {
   @Test
   void decodesAnAcceptedResponse() {
     Bytes response = Preface.accepted(7);
-    assertThat(Preface.readResponse(response)).isEqualTo(7);
-    Bytes ofAnEarlierRelease = response.slice(0, response.size() - Long.BYTES);
-    assertThat(Preface.readResponse(ofAnEarlierRelease)).isEqualTo(Incarnation.UNKNOWN);
+    assertThat(Preface.readResponse(response)).isEqualTo(new Preface.Acceptance(7, true));
+    Bytes withoutFeatures = response.slice(0, response.size() - 1);
+    assertThat(Preface.readResponse(withoutFeatures)).isEqualTo(new Preface.Acceptance(7, false));
+    Bytes withoutIncarnation = withoutFeatures.slice(0, withoutFeatures.size() - Long.BYTES);
+    assertThat(Preface.readResponse(withoutIncarnation))
+        .isEqualTo(new Preface.Acceptance(Incarnation.UNKNOWN, false));
   }
 
   @Test

@@ -26,6 +26,7 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
     } else {
       roster.up().forEach(this::checkFollows);
     }
+    roster.up().forEach(this::checkPeerUrls);
     roster.up().forEach(this::checkRestarts);
     roster.up().forEach(this::checkLeaderChanges);
   }
@@ -156,6 +157,32 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
           member.name() + " has a leader but serves no read: " + member.probe().readFailure().get(),
           remedy);
     }
+  }
+
+  private void checkPeerUrls(Up member) {
+    for (Sample link : member.last().samples("quorate_peer_url_unreachable")) {
+      if (link.value() > 0) {
+        findings.problem(
+            Fault.PEER_URL_UNREACHABLE,
+            member.name() + " cannot dial " + withPeerUrls(link.label("Remote")),
+            "They use the connections that the unreachable member dials, but two such members"
+                + " cannot reach each other. Open its peer port, or correct its URL with \"member"
+                + " update\".");
+      }
+    }
+  }
+
+  private String withPeerUrls(String id) {
+    return facts.members().value().stream()
+        .flatMap(list -> list.getMembersList().stream())
+        .filter(peer -> Long.toHexString(peer.getID()).equals(id))
+        .findFirst()
+        .map(
+            peer ->
+                (peer.getName().isEmpty() ? id : peer.getName())
+                    + " at "
+                    + String.join(",", peer.getPeerURLsList()))
+        .orElse(id);
   }
 
   /** A lasting leader has all that its cluster has committed, so this one leads another. */

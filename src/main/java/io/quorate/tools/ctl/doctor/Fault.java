@@ -14,6 +14,7 @@ enum Fault {
   QUOTA_FULL("QuorateQuotaFull"),
   MEMBER_DOWN("QuorateMemberDown"),
   MEMBER_ISOLATED("QuorateMemberIsolated"),
+  PEER_URL_UNREACHABLE("PeerUrlUnreachable", "runbook.md#a-peer-url-is-unreachable"),
   MEMBER_QUARANTINED("QuorateMemberQuarantined"),
   MEMBER_RESTARTING("QuorateMemberRestarting"),
   MEMBER_LAGGING("QuorateMemberLagging"),

@@ -153,6 +153,16 @@ class DiagnosisTest {
   }
 
   @Test
+  void namesThePeerUrlThatCannotBeDialled() {
+    members.getMembersBuilder(2).addPeerURLs("http://m3:2380");
+    String link = "quorate_peer_url_unreachable{Local=\"1\",Remote=";
+    Reading reading = reading(1, link + "\"2\"} 0;" + link + "\"3\"} 1");
+    probes.set(0, probe(1, reading, reading));
+    assertThat(found())
+        .isEqualTo("PROBLEM PeerUrlUnreachable: m1 cannot dial m3 at http://m3:2380");
+  }
+
+  @Test
   void findsNothingInAHealthyCluster() {
     assertThat(found()).isEmpty();
     assertThat(text()).endsWith("\n\nNo problem found.\n");
