@@ -257,6 +257,7 @@ class ServeTest {
             ADVERTISED,
             "--data-dir=d",
             "--name=b",
+            "--initial-cluster=a=http://127.0.0.1:8,b=http://127.0.0.1:9",
             "--initial-advertise-peer-urls=http://127.0.0.1:9");
     assertThat(outcome).isEqualTo(ExitStatus.exit(1));
     assertThat(errText()).contains("belongs to member \\\"default\\\"");

@@ -34,7 +34,7 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
   }
 
   /** Starts a member that this one, named "default", has added with the second of {@code ports}. */
-  TestMember startAdded(List<Integer> ports, Path dir, String... flags) throws Exception {
+  public TestMember startAdded(List<Integer> ports, Path dir, String... flags) throws Exception {
     List<String> args = new ArrayList<>(List.of(flags));
     args.addAll(List.of(NAME + "added", "--initial-cluster-state=existing"));
     String others = ",default=http://127.0.0.1:" + peers;

@@ -57,6 +57,12 @@ public final class StoppedLog implements Closeable {
     return Math.max(group.hardState().commit(), Math.min(group.membersIndex(), group.lastIndex()));
   }
 
+  /** The index of the last entry; 0 if there is none. */
+  public long lastIndex() {
+    GroupState group = log.state().group(LogEvent.PERSISTENCE_ID);
+    return group == null ? 0 : group.lastIndex();
+  }
+
   /** The entries from {@code from} on, up to {@code bytesMax}, but at least one if there is any. */
   public List<LogEntry> read(long from, long to, long bytesMax) throws IOException {
     return reader.read(from, to, bytesMax);

@@ -9,6 +9,7 @@ import io.quorate.client.Cluster;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.EmbeddedMember;
+import io.quorate.server.TestMember;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.testkit.Stages;
@@ -72,8 +73,9 @@ class OwnerCheckTest {
       Stages.get(member.kill());
     }
     check("controlplane", urls.get(0), flags);
-    assertThatThrownBy(() -> check("b", B))
-        .hasMessageContaining("belongs to member \"controlplane\"");
+    assertThatThrownBy(() -> check("b", B, BOTH))
+        .hasMessageContainingAll("belongs to member \"controlplane\"", "list only this member");
+    check("b", B);
   }
 
   @Test
@@ -101,6 +103,35 @@ class OwnerCheckTest {
     assertThatThrownBy(() -> check("b", B))
         .hasMessageMatching(
             "data directory .* belongs to member \"a\" \\(\\w+ of cluster \\w+\\),"
-                + " not to \"b\" \\(\\w+ of cluster \\w+\\)");
+                + " not to \"b\" \\(\\w+ of cluster \\w+\\); .*--name=a.*member update.*");
+  }
+
+  private static Client client(TestMember of) {
+    return Client.at("127.0.0.1:" + of.clients()).callTimeout(WaitLimit.MAX).open();
+  }
+
+  @Test
+  void aMemberThatJoinedMayBeRenamedAtItsPeerUrl() throws Exception {
+    List<Integer> ports = FreePorts.find(2);
+    String url = "http://127.0.0.1:" + ports.get(1);
+    try (TestMember first = TestMember.start(dir);
+        Client client = client(first)) {
+      Stages.get(client.cluster().add(List.of(url), false));
+      first.startAdded(ports, dir, "--data-dir=d").close();
+    }
+    assertThatThrownBy(() -> check("renamed", B)).hasMessageContaining("--name=added");
+    check("renamed", url);
+  }
+
+  @Test
+  void theLogCountsBeyondTheLastCheckpoint() throws Exception {
+    try (TestMember member = TestMember.start(dir, "--data-dir=d");
+        Client client = client(member)) {
+      long id = Stages.get(client.cluster().members()).get(0).id();
+      Stages.get(client.cluster().add(List.of(A), true));
+      Stages.get(client.cluster().update(id, List.of(B)));
+    }
+    assertThatThrownBy(() -> check("a", A)).hasMessageContaining("belongs to member");
+    check("b", B, BOTH);
   }
 }
