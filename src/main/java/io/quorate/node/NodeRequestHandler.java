@@ -62,6 +62,11 @@ record NodeRequestHandler(
             case PARTIAL_SNAPSHOT -> cluster.partialSnapshot(request);
             case FLEET_PORT -> CompletableFuture.completedFuture(fleetPort());
             case REPLACE -> cluster.changes().replace(request, from != 0);
+            case READMIT ->
+                cluster
+                    .wipedDiskCheck()
+                    .readmit(request.longAt(0))
+                    .thenApply(safe -> members(Bytes.EMPTY));
             case JOIN -> cluster.changes().join(request, from != 0);
             case VERSION -> CompletableFuture.completedFuture(VersionMonitor.answer());
             case FORMAT -> CompletableFuture.completedFuture(cluster.capabilities().answer());

@@ -270,6 +270,7 @@ public final class Serve {
    *   <li>A damaged store is replaced by a snapshot from the leader, or its keys are rebuilt.
    *   <li>A member whose log is damaged, lost or of another history starts as a new member, if it
    *       may be replaced and a majority runs without it.
+   *   <li>A learner that has lost its log joins again.
    *   <li>A pod whose membership has ended starts as a new member.
    * </ul>
    *
@@ -278,6 +279,7 @@ public final class Serve {
   static MemberStarter.Request restartRequest(MemberStarter.Request request, Throwable cause)
       throws StartException {
     ServerConfig config = request.config();
+    Optional<DataDir.Owner> former = request.dataDir().owner();
     if (cause instanceof QuarantinedException) {
       LOG.atError().addKeyValue("reason", cause.getMessage()).log("store is damaged; restarting");
     } else if (cause instanceof RebuildException) {
@@ -307,12 +309,12 @@ public final class Serve {
     } else {
       throw new MemberFailedException(describe(cause));
     }
+    StartMode mode = StartMode.of(config, request.dataDir());
+    if (mode instanceof StartMode.ExistingCluster join && former.isPresent()) {
+      mode = join.after(former.get().identity().memberId());
+    }
     return new MemberStarter.Request(
-        config,
-        StartMode.of(config, request.dataDir()),
-        request.dataDir(),
-        request.stop(),
-        request.overrides());
+        config, mode, request.dataDir(), request.stop(), request.overrides());
   }
 
   private static boolean mayBeReplaced(ServerConfig config) {
@@ -330,6 +332,7 @@ public final class Serve {
       case REMOVED -> config.bootstrap().pods().isPresent() && !isForced;
       case REMOVED_EMPTY, OTHER_CLUSTER -> config.bootstrap().pods().isPresent();
       case BOOTSTRAPPED -> mayBeReplaced(config);
+      case BOOTSTRAPPED_LEARNER -> mayBeReplaced(config) || config.bootstrap().existing();
     };
   }
 
@@ -340,7 +343,10 @@ public final class Serve {
           + "; member/snap/db and member/journal do not belong together: move member away, and"
           + " restore a snapshot or a copy of all of member, or replace the member";
     }
-    Throwable known = failure instanceof MemberGoneException ? failure : unusableLog(failure);
+    if (failure instanceof MemberGoneException gone) {
+      return gone.withRemedy();
+    }
+    Throwable known = unusableLog(failure);
     return String.valueOf(known == null ? failure : known.getMessage());
   }
 

@@ -171,7 +171,7 @@ class WipedDiskTest extends SimulatedCluster {
   }
 
   @Test
-  void replacesNoMemberUnlessConfigured() {
+  void replacesNoVoterUnlessConfigured() {
     bootstrap(3);
     long id = follower().memberId();
     stop(id);
@@ -179,5 +179,92 @@ class WipedDiskTest extends SimulatedCluster {
     List<String> urls = members.get(leader().memberId()).peerUrls();
     assertThatThrownBy(() -> peers().replace(urls, lost))
         .hasMessageContaining("--replace-lost-member");
+  }
+
+  private List<String> urlsOf(long id) {
+    return members.get(id).peerUrls();
+  }
+
+  private ClusterMembers awaitReadmission(long by, long lost) {
+    await(() -> !nodes.get(by).hasLeader() && nodes.get(by).cluster().connectedFor(lost).isZero());
+    return peers().readmit(urlsOf(by), members.get(lost));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneOfTwoVotersReturnsUnderItsId(boolean wasLeader) {
+    bootstrap(2);
+    put(leader(), "a", "1");
+    long lost = (wasLeader ? leader() : follower()).memberId();
+    long other = 3 - lost;
+    publish(lost);
+    wipe(lost);
+    Node again = start(lost, awaitReadmission(other, lost).members(), true);
+    put(leader(), "b", "2");
+    assertThat(keys(again)).containsExactly("a=1", "b=2");
+  }
+
+  @Test
+  void leaderThatCountsOnTheLostEntriesReadmitsNobody() {
+    bootstrap(2);
+    put(leader(), "a", "1");
+    Node leader = leader();
+    long lost = follower().memberId();
+    wipe(lost);
+    stepUntil(() -> leader.cluster().connectedFor(lost).isZero());
+    assertThatThrownBy(() -> peers().readmit(urlsOf(leader.memberId()), members.get(lost)))
+        .hasMessageContaining("cannot confirm");
+    assertThat(leader.state().isLeader()).isTrue();
+  }
+
+  @Test
+  void oneOfThreeVotersIsNotReadmitted() {
+    bootstrap(3);
+    stop(2);
+    wipe(3);
+    assertThatThrownBy(() -> awaitReadmission(1, 3)).hasMessageContaining("cannot confirm");
+  }
+
+  @Test
+  void voterWithAnUnappliedChangeOfMembersReadmitsNobody() {
+    bootstrap(2);
+    Node leader = leader();
+    put(leader, "a", "1");
+    long lost = follower().memberId();
+    wipe(lost);
+    // For all that the survivor knows after a restart, a third voter has gone on with the lost one.
+    leader
+        .cluster()
+        .changes()
+        .add(new ClusterMember(3, "", List.of(newPeerUrl()), List.of(), false));
+    assertThatThrownBy(() -> awaitReadmission(leader.memberId(), lost))
+        .hasMessageContaining("cannot confirm");
+  }
+
+  @Test
+  void wipedLearnerIsRecognizedAndReplacedWithoutTheFlag() {
+    bootstrap(1);
+    Node leader = leader();
+    put(leader, "a", "1");
+    ClusterMember learner = new ClusterMember(2, "", List.of(newPeerUrl()), List.of(), true);
+    members.put(2L, learner);
+    join(leader.cluster().changes().add(learner));
+    assertThat(keys(start(2, leader.state().members(), true))).containsExactly("a=1");
+    await(() -> join(leader.cluster().progressOf(2)) == 100);
+    wipe(2);
+    // It has never published itself, so only the leader knows that it has started.
+    Node again = start(2, leader.state().members(), true);
+    assertThat(join(again.failed()))
+        .isInstanceOfSatisfying(
+            MemberGoneException.class,
+            gone ->
+                assertThat(gone.kind()).isEqualTo(MemberGoneException.Kind.BOOTSTRAPPED_LEARNER));
+    wipe(2);
+    await(() -> leader.cluster().connectedFor(2).isZero());
+    ClusterMembers after = peers().replace(urlsOf(1), learner);
+    ClusterMember fresh = after.byPeerUrls(learner.peerUrls()).orElseThrow();
+    assertThat(fresh.learner()).isTrue();
+    members.put(fresh.id(), fresh);
+    assertThat(keys(start(fresh.id(), after.members(), true))).containsExactly("a=1");
   }
 }

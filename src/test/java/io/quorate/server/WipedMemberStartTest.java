@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,18 +36,24 @@ class WipedMemberStartTest {
 
   @TempDir Path dir;
 
+  private final List<Integer> asked = new CopyOnWriteArrayList<>();
   private ServerSocket peer;
   private MemberStarter.Request request;
   private long cluster;
   private long id;
 
   private void configure(boolean replaceLost) throws Exception {
+    configure(replaceLost, "new");
+  }
+
+  private void configure(boolean replaceLost, String state) throws Exception {
     peer = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
     List<String> flags =
         List.of(
             "--name=a",
             "--initial-advertise-peer-urls=" + OWN,
             "--initial-cluster=a=" + OWN + ",b=http://127.0.0.1:" + peer.getLocalPort(),
+            "--initial-cluster-state=" + state,
             "--replace-lost-member=" + replaceLost);
     ServerConfig config = EmbeddedMember.config(List.of(), flags, dir);
     DataDir dataDir = DataDir.open(config.dataDir());
@@ -54,8 +61,8 @@ class WipedMemberStartTest {
     request =
         new MemberStarter.Request(
             config, mode, dataDir, new CompletableFuture<>(), ConfigFactory.empty());
-    cluster = mode.identity().orElseThrow().clusterId();
-    id = mode.identity().orElseThrow().memberId();
+    cluster = config.identity().clusterId();
+    id = config.identity().memberId();
   }
 
   @AfterEach
@@ -83,7 +90,8 @@ class WipedMemberStartTest {
   void writesNoIdentityIfAPeerRejectsIt() throws Exception {
     configure(false);
     assertThatThrownBy(() -> bootstrap(true))
-        .hasMessage("member " + Long.toHexString(id) + " has already been bootstrapped");
+        .hasMessageStartingWith("member " + Long.toHexString(id) + " has already been bootstrapped")
+        .hasMessageContainingAll("member remove", "--force-new-cluster");
     assertThat(request.dataDir().owner()).isEmpty();
   }
 
@@ -92,7 +100,7 @@ class WipedMemberStartTest {
     configure(false);
     assertThat(bootstrap(false).identity().memberId()).isEqualTo(id);
     assertThatThrownBy(() -> Serve.restartRequest(request, MemberGoneException.bootstrapped(id)))
-        .hasMessageContaining("has already been bootstrapped");
+        .hasMessageContainingAll("has already been bootstrapped", "member remove");
     assertThat(request.dataDir().owner()).isPresent();
   }
 
@@ -104,5 +112,57 @@ class WipedMemberStartTest {
     assertThat(bootstrap(true).joins()).isTrue();
     assertThat(request.dataDir().owner().orElseThrow().identity().memberId())
         .isEqualTo(REPLACEMENT);
+  }
+
+  /** Joins a cluster that has the voter b, and this member as {@code self}. */
+  private long join(ClusterMember self) throws StartException {
+    List<String> ofPeer = List.of("http://127.0.0.1:" + peer.getLocalPort());
+    ClusterMember voter = new ClusterMember(5, "b", ofPeer, List.of("http://b:1"), false);
+    MembersClients.Sender sender =
+        (url, kind, body, timeout) -> {
+          asked.add(kind);
+          ClusterMember known =
+              kind == PeerRequest.REPLACE.code()
+                  ? new ClusterMember(REPLACEMENT, "", List.of(OWN), List.of(), true)
+                  : self;
+          ClusterMembers answer = new ClusterMembers(cluster, 1, List.of(known, voter), List.of());
+          return CompletableFuture.completedFuture(PeerRequest.wrap(answer.encode(), null));
+        };
+    return BootstrappedMember.bootstrap(request, Optional.empty(), MembersClients.of(sender))
+        .identity()
+        .memberId();
+  }
+
+  private ClusterMember published(boolean learner) {
+    return new ClusterMember(id, "a", List.of(OWN), List.of("http://a:1"), learner);
+  }
+
+  @Test
+  void oneOfTwoVotersKeepsItsIdIfTheOtherAgrees() throws Exception {
+    configure(false, "existing");
+    assertThat(join(published(false))).isEqualTo(id);
+    assertThat(asked).endsWith(PeerRequest.READMIT.code());
+  }
+
+  @Test
+  void memberThatCouldRejoinIsToldTheFlag() throws Exception {
+    configure(false);
+    assertThatThrownBy(() -> join(published(false)))
+        .hasMessageEndingWith("--initial-cluster-state=existing to rejoin");
+  }
+
+  @Test
+  void learnerIsReplacedWithoutTheFlag() throws Exception {
+    configure(false, "existing");
+    assertThat(join(published(true))).isEqualTo(REPLACEMENT);
+  }
+
+  @Test
+  void learnerThatNeverPublishedItselfIsReplacedOnceTheLeaderObjects() throws Exception {
+    configure(false, "existing");
+    ClusterMember unpublished = new ClusterMember(id, "", List.of(OWN), List.of(), true);
+    assertThat(join(unpublished)).isEqualTo(id);
+    request = Serve.restartRequest(request, MemberGoneException.bootstrappedLearner(id));
+    assertThat(join(unpublished)).isEqualTo(REPLACEMENT);
   }
 }

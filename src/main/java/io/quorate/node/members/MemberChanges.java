@@ -222,25 +222,34 @@ public final class MemberChanges {
 
   /**
    * Replaces a member whose disk is lost by a new one with the same URLs, in one membership change.
-   * The new member is a learner, which is promoted once it is in sync.
+   * The new member is a learner.
    *
    * @param forwarded whether a member has forwarded the request; then this one must lead
    * @return the members afterwards
    */
   public CompletionStage<Bytes> replace(Bytes request, boolean forwarded) {
-    if (!settings.replaceLost()) {
-      return CompletableFuture.failedFuture(
-          failedPrecondition("members are replaced only with --replace-lost-member"));
+    ByteReader in = new ByteReader(request);
+    ClusterMember lost = ClusterMember.decode(in.getLong(), in.getBytes());
+    if (isProtected(lost)) {
+      return notReplaced();
     }
     if (!state.isLeader()) {
       return forwardToLeader(PeerRequest.REPLACE, request, forwarded);
     }
-    ByteReader in = new ByteReader(request);
-    ClusterMember lost = ClusterMember.decode(in.getLong(), in.getBytes());
     return cluster
         .readIndex()
-        .thenCompose(confirmed -> replaceAtLeader(lost))
+        .thenCompose(confirmed -> isProtected(lost) ? notReplaced() : replaceAtLeader(lost))
         .thenApply(this::encodeMembers);
+  }
+
+  /** Replacing a voter changes the quorum, so it needs the operator's consent. */
+  private boolean isProtected(ClusterMember lost) {
+    return !settings.replaceLost() && state.voters().stream().anyMatch(m -> m.id() == lost.id());
+  }
+
+  private static <T> CompletionStage<T> notReplaced() {
+    return CompletableFuture.failedFuture(
+        failedPrecondition("voters are replaced only with --replace-lost-member"));
   }
 
   /** Forwards a request of a process that is no member to the leader, at most once. */

@@ -17,6 +17,8 @@ public final class MemberGoneException extends RuntimeException {
      * acknowledged entries are lost.
      */
     BOOTSTRAPPED,
+    /** The same for a learner, which the cluster replaces on request. */
+    BOOTSTRAPPED_LEARNER,
     /** The member was to bootstrap a cluster with members that already belong to another one. */
     OTHER_CLUSTER
   }
@@ -33,6 +35,22 @@ public final class MemberGoneException extends RuntimeException {
     return kind;
   }
 
+  /** The message, which is etcd's, and what the operator can do. */
+  public String withRemedy() {
+    return getMessage()
+        + switch (kind) {
+          case REMOVED, REMOVED_EMPTY ->
+              "; to add it again, move its data directory away, run \"member add\", and start it"
+                  + " with --initial-cluster-state=existing";
+          case BOOTSTRAPPED, BOOTSTRAPPED_LEARNER ->
+              ", but its data is missing; check --data-dir, or replace the member: run \"member"
+                  + " remove\" and \"member add\", and start it with an empty data directory and"
+                  + " --initial-cluster-state=existing; if the others have lost their quorum for"
+                  + " good, restart one with --force-new-cluster instead of \"member remove\"";
+          case OTHER_CLUSTER -> "";
+        };
+  }
+
   /** The exception for {@link Kind#REMOVED}. */
   public static MemberGoneException removed() {
     return new MemberGoneException(Kind.REMOVED, REMOVED_TEXT);
@@ -45,8 +63,16 @@ public final class MemberGoneException extends RuntimeException {
 
   /** The exception for {@link Kind#BOOTSTRAPPED}. */
   public static MemberGoneException bootstrapped(long id) {
-    return new MemberGoneException(
-        Kind.BOOTSTRAPPED, "member " + Long.toHexString(id) + " has already been bootstrapped");
+    return new MemberGoneException(Kind.BOOTSTRAPPED, bootstrappedText(id));
+  }
+
+  /** The exception for {@link Kind#BOOTSTRAPPED_LEARNER}. */
+  public static MemberGoneException bootstrappedLearner(long id) {
+    return new MemberGoneException(Kind.BOOTSTRAPPED_LEARNER, bootstrappedText(id));
+  }
+
+  private static String bootstrappedText(long id) {
+    return "member " + Long.toHexString(id) + " has already been bootstrapped";
   }
 
   /**

@@ -116,6 +116,17 @@ public final class MembersClient {
   }
 
   /**
+   * Asks the members at {@code peerUrls}, one after the other, whether the voter {@code lost},
+   * whose disk this process has lost, may keep its id. Blocks.
+   *
+   * @return the members, which are unchanged
+   * @throws EtcdException the last error, if all have refused
+   */
+  public ClusterMembers readmit(List<String> peerUrls, ClusterMember lost) {
+    return requestFromAny(peerUrls, PeerRequest.READMIT, Bytes.ofLong(lost.id()));
+  }
+
+  /**
    * Asks the members at {@code peerUrls}, one after the other, to add a learner with the peer URLs
    * {@code ownUrls}. Blocks.
    *

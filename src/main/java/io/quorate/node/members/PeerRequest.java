@@ -58,6 +58,8 @@ public enum PeerRequest implements CodedEnum {
   OFFER(32),
   /** Asks a learner whether it is a read replica, which is not promoted automatically. */
   READ_REPLICA(33),
+  /** Asks to return with an empty disk: {@link WipedDiskCheck#readmit}. No member asks. */
+  READMIT(60),
   /** Asks whether the disks of the member have room. */
   DISK_ROOM(40),
   /** Is answered after a linearizable read, unless the member waits for space or a repair. */
@@ -89,6 +91,7 @@ public enum PeerRequest implements CodedEnum {
     return code == MEMBERS.code
         || code == CONFIRMED_MEMBERS.code
         || code == REPLACE.code
+        || code == READMIT.code
         || code == JOIN.code;
   }
 

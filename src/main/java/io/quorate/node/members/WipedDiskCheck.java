@@ -5,7 +5,10 @@ import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
+import io.quorate.core.raft.HardState;
+import io.quorate.core.raft.RaftCore;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.LinkException;
 import io.quorate.node.apply.StateSummary;
@@ -17,6 +20,7 @@ import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Decides whether a member with an empty log may take part in consensus. Its disk may have been
  * wiped. Then it could vote twice in a term, or lose entries that it has acknowledged. So it
  * neither votes nor acknowledges until a quorum, itself included, has an empty log, or the cluster
- * says that this member never started. If it did start, it never starts again under its id. Any
- * thread.
+ * says that this member never started. If it did start, it never starts again under its id, except
+ * by {@link #readmit}. Any thread.
  *
  * <p>The check asks all other members at once, in rounds. A quorum of empty logs is enough only if
  * each other member has an empty log in this round or is unreachable. The check waits for every
@@ -169,7 +173,12 @@ public final class WipedDiskCheck {
    */
   private boolean isNeededForConfirmation() {
     long others = state.voters().stream().filter(voter -> voter.id() != state.memberId()).count();
-    return others <= 1 || !settings.membership().strictReconfigCheck();
+    return !isLearner() && (others <= 1 || !settings.membership().strictReconfigCheck());
+  }
+
+  /** According to the member list that this member was started with. */
+  private boolean isLearner() {
+    return state.members().stream().anyMatch(m -> m.id() == state.memberId() && m.learner());
   }
 
   private static void completeIfLast(CompletableFuture<PeerAnswer> decision, PeerAnswer answer) {
@@ -199,7 +208,11 @@ public final class WipedDiskCheck {
 
   private void applyDecision(PeerAnswer outcome) {
     switch (outcome.verdict()) {
-      case ALREADY_BOOTSTRAPPED -> state.fail(MemberGoneException.bootstrapped(state.memberId()));
+      case ALREADY_BOOTSTRAPPED ->
+          state.fail(
+              isLearner()
+                  ? MemberGoneException.bootstrappedLearner(state.memberId())
+                  : MemberGoneException.bootstrapped(state.memberId()));
       case NEVER_STARTED, EMPTY -> requests.resume(outcome.term());
       default -> {
         logWaiting();
@@ -236,6 +249,35 @@ public final class WipedDiskCheck {
     }
     // After the ReadIndex the state contains every committed entry.
     return requests.readIndex().thenCompose(confirmed -> confirmedAnswer(id));
+  }
+
+  /**
+   * Completes if the voter {@code id}, which has lost its disk, may join again under its id. That
+   * is safe if this member is the only other voter: every quorum has included it, so it has every
+   * committed entry, and no lost vote can elect a second leader. A change of the membership in its
+   * log may have ended that unnoticed. It must not lead either, since a leader relies on what was
+   * acknowledged in its term. Without the lost member, the answer stays true.
+   */
+  public CompletionStage<Void> readmit(long id) {
+    return requests
+        .ask(core -> isSoleWitness(core, id), false)
+        .thenAccept(
+            isSafe -> {
+              if (!isSafe || !cluster.connectedFor(id).isZero()) {
+                throw new EtcdException(
+                    EtcdError.Code.FAILED_PRECONDITION,
+                    "member %s cannot confirm that it has all entries of the lost member"
+                        .formatted(Long.toHexString(state.memberId())));
+              }
+            });
+  }
+
+  private static boolean isSoleWitness(RaftCore core, long lost) {
+    return lost != core.id()
+        && core.membership().voters().equals(Set.of(core.id(), lost))
+        && core.membership().outgoing().isEmpty()
+        && !core.log().hasUnappliedConfChange(core.log().last())
+        && core.leader() == HardState.NOBODY;
   }
 
   /** A member acknowledges entries before it publishes itself, which only the leader knows. */

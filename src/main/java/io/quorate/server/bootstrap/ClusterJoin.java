@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,7 +39,9 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Joins a running cluster, or replaces a member whose data is lost. The messages are etcd's. */
+/**
+ * Joins a running cluster, also for a member whose data is lost. The messages begin as etcd's do.
+ */
 public final class ClusterJoin {
   /** The longest time for one answer of a peer. */
   public static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
@@ -60,6 +63,11 @@ public final class ClusterJoin {
 
   /** The longest time for a connection attempt that only tests whether a peer listens. */
   private static final Duration DIAL_TIMEOUT = Duration.ofMillis(300);
+
+  /** The remedy if the flags do not match the cluster. */
+  private static final String LIST_ALL =
+      "; run \"member add\" unless this member is listed, and set --initial-cluster to the peer"
+          + " URLs of all members";
 
   /**
    * A member that joins an existing cluster.
@@ -90,7 +98,7 @@ public final class ClusterJoin {
   /**
    * Gets the id of this member from the running cluster, which must have added it already. Blocks.
    *
-   * @param replaceLost whether to ask for a replacement if the member has been started before
+   * @param replaceLost whether to ask for a replacement of a voter that has been started before
    * @throws CancellationException when {@code stop} completes before a peer has answered, or while
    *     a name is not resolved
    */
@@ -110,14 +118,23 @@ public final class ClusterJoin {
             });
     ClusterMembers cluster = inquire(others, peers, JOIN_WITHIN, stop);
     ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison(stop));
-    if (self.clientUrls().isEmpty()) {
+    if (self.clientUrls().isEmpty() && !mode.lostId().equals(OptionalLong.of(self.id()))) {
       return new JoinedMember(
           new MemberIdentity(cluster.id(), self.id(), mode.name()), cluster.members());
     }
-    if (!replaceLost) {
-      throw new StartException(text(MemberGoneException.bootstrapped(self.id())));
+    if (!replaceLost && !rejoinsUnaided(self, cluster)) {
+      throw new StartException(MemberGoneException.bootstrapped(self.id()).withRemedy());
     }
-    return replace(cluster.id(), self, mode.name(), others, peers);
+    return rejoin(cluster, self, mode.name(), others, peers);
+  }
+
+  /** Whether {@code lost} can return without changing the voters. */
+  private static boolean rejoinsUnaided(ClusterMember lost, ClusterMembers cluster) {
+    return lost.learner() || isOneOfTwoVoters(lost, cluster);
+  }
+
+  private static boolean isOneOfTwoVoters(ClusterMember lost, ClusterMembers cluster) {
+    return !lost.learner() && cluster.members().stream().filter(m -> !m.learner()).count() == 2;
   }
 
   /** The first answer of a peer. */
@@ -152,7 +169,7 @@ public final class ClusterJoin {
       throws StartException {
     String invalid = "error validating peerURLs " + shown(members) + ": ";
     if (members.size() != mode.cluster().size()) {
-      throw new StartException(invalid + "member count is unequal");
+      throw new StartException(invalid + "member count is unequal" + LIST_ALL);
     }
     Map<String, ClusterMember> paired = new HashMap<>();
     pair(mode, members, UrlComparison::areEqual, paired);
@@ -161,7 +178,7 @@ public final class ClusterJoin {
       if (!paired.containsKey(listed.getKey())) {
         String urls = GoText.quote(EtcdUrl.join(listed.getValue()));
         throw new StartException(
-            invalid + "unmatched member while checking PeerURLs (" + urls + ")");
+            invalid + "unmatched member while checking PeerURLs (" + urls + ")" + LIST_ALL);
       }
     }
     return Objects.requireNonNull(paired.get(mode.name()));
@@ -225,14 +242,20 @@ public final class ClusterJoin {
     for (ClusterMember member : cluster.members()) {
       boolean started = member.id() != self || !member.clientUrls().isEmpty();
       if (started && replaceLost && member.peerUrls().equals(own)) {
-        return Optional.of(replace(cluster.id(), member, owner.identity().name(), others, peers));
+        return Optional.of(rejoin(cluster, member, owner.identity().name(), others, peers));
       }
       if (started && member.id() == self) {
-        throw new StartException(text(MemberGoneException.bootstrapped(self)));
+        MemberGoneException gone = MemberGoneException.bootstrapped(self);
+        throw new StartException(
+            rejoinsUnaided(member, cluster)
+                ? gone.getMessage()
+                    + ", but its data is missing; check --data-dir, or start it with"
+                    + " --initial-cluster-state=existing to rejoin"
+                : gone.withRemedy());
       }
     }
     if (cluster.removed().contains(self)) {
-      throw new StartException(text(MemberGoneException.removed()));
+      throw new StartException(MemberGoneException.removed().withRemedy());
     }
     if (restored) {
       // It would form a second cluster, without the restored data.
@@ -255,18 +278,25 @@ public final class ClusterJoin {
 
   /**
    * Asks the cluster to replace {@code lost} by a new member with the same URLs, and returns that
-   * member.
+   * member. One of two voters keeps its id instead, since the other has no quorum to replace it.
    */
-  private static JoinedMember replace(
-      long cluster, ClusterMember lost, String name, List<String> others, MembersClient peers)
+  private static JoinedMember rejoin(
+      ClusterMembers cluster,
+      ClusterMember lost,
+      String name,
+      List<String> others,
+      MembersClient peers)
       throws StartException {
+    boolean keepsId = isOneOfTwoVoters(lost, cluster);
     LOG.info(
-        "data of member {} is lost; asking the cluster for a replacement",
-        MemberIdentity.hex(lost.id()));
+        "data of member {} is lost; asking the cluster {}",
+        MemberIdentity.hex(lost.id()),
+        keepsId ? "to readmit it" : "for a replacement");
     long deadline = System.nanoTime() + REPLACE_TIMEOUT.toNanos();
     while (true) {
       try {
-        ClusterMembers updated = peers.replace(others, lost);
+        ClusterMembers updated =
+            keepsId ? peers.readmit(others, lost) : peers.replace(others, lost);
         ClusterMember replacement =
             updated
                 .byPeerUrls(lost.peerUrls())
@@ -275,24 +305,20 @@ public final class ClusterJoin {
                         new StartException(
                             "the cluster has not added a replacement for this member"));
         return new JoinedMember(
-            new MemberIdentity(cluster, replacement.id(), name), updated.members());
+            new MemberIdentity(cluster.id(), replacement.id(), name), updated.members());
       } catch (EtcdException refused) {
-        // The cluster refuses as long as it has no leader, or still has connections to the lost
-        // member.
+        // The cluster refuses until it has noticed the loss, and then elected a leader if it can.
         if (System.nanoTime() - deadline >= 0) {
           throw new StartException(
-              "cannot replace lost member "
-                  + MemberIdentity.hex(lost.id())
-                  + ": "
-                  + refused.getMessage());
+              "cannot replace lost member %s: %s; %s"
+                  .formatted(
+                      MemberIdentity.hex(lost.id()),
+                      refused.getMessage(),
+                      MemberGoneException.bootstrapped(lost.id()).withRemedy()));
         }
         LockSupport.parkNanos(REPLACE_INTERVAL.toNanos());
       }
     }
-  }
-
-  private static String text(MemberGoneException gone) {
-    return String.valueOf(gone.getMessage());
   }
 
   /** Whether a process listens at {@code url}. Blocks for at most 300 ms an address. */

@@ -9,6 +9,7 @@ import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.StatefulSetPods;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /**
@@ -123,9 +124,20 @@ public sealed interface StartMode {
    *
    * @param name the name of this member, a key of {@code cluster}
    * @param cluster the peer URLs of all members by name, as the flags list them, without duplicates
+   * @param lostId an id that is known to have started, even if it has never published itself
    */
-  record ExistingCluster(String name, SortedMap<String, List<EtcdUrl>> cluster)
+  record ExistingCluster(String name, SortedMap<String, List<EtcdUrl>> cluster, OptionalLong lostId)
       implements StartMode {
+    /** The first attempt of this process. */
+    public ExistingCluster(String name, SortedMap<String, List<EtcdUrl>> cluster) {
+      this(name, cluster, OptionalLong.empty());
+    }
+
+    /** Another attempt, after this process has given up the data of member {@code id}. */
+    public ExistingCluster after(long id) {
+      return new ExistingCluster(name, cluster, OptionalLong.of(id));
+    }
+
     @Override
     public Optional<MemberIdentity> identity() {
       return Optional.empty();

@@ -95,7 +95,7 @@ class ClusterJoinTest {
     assertThatThrownBy(
             () ->
                 idOfB("http://shop:1", "http://10.0.0.9:1", "http://10.0.0.1:1", "http://shop_b:1"))
-        .hasMessageEndingWith("(\"http://shop:1\")");
+        .hasMessageContaining("(\"http://shop:1\"); run \"member add\"");
   }
 
   @Test
