@@ -347,6 +347,10 @@ public final class Serve {
       return gone.withRemedy();
     }
     Throwable known = unusableLog(failure);
+    if (known instanceof CorruptJournalException) {
+      return known.getMessage()
+          + "; replace the member, or if it is the only one, run \"quorate utl repair\"";
+    }
     return String.valueOf(known == null ? failure : known.getMessage());
   }
 

@@ -125,7 +125,9 @@ class WipedMemberStartTest {
               kind == PeerRequest.REPLACE.code()
                   ? new ClusterMember(REPLACEMENT, "", List.of(OWN), List.of(), true)
                   : self;
-          ClusterMembers answer = new ClusterMembers(cluster, 1, List.of(known, voter), List.of());
+          ClusterMembers answer =
+              new ClusterMembers(
+                  cluster, 1, List.of(known, voter), self.id() == id ? List.of() : List.of(id));
           return CompletableFuture.completedFuture(PeerRequest.wrap(answer.encode(), null));
         };
     return BootstrappedMember.bootstrap(request, Optional.empty(), MembersClients.of(sender))
@@ -148,7 +150,14 @@ class WipedMemberStartTest {
   void memberThatCouldRejoinIsToldTheFlag() throws Exception {
     configure(false);
     assertThatThrownBy(() -> join(published(false)))
-        .hasMessageEndingWith("--initial-cluster-state=existing to rejoin");
+        .hasMessageEndingWith("--initial-cluster-state=existing");
+  }
+
+  @Test
+  void memberThatWasAddedAgainIsToldTheFlagAndNotThatItWasRemoved() throws Exception {
+    configure(false);
+    assertThatThrownBy(() -> join(new ClusterMember(7, "", List.of(OWN), List.of(), false)))
+        .hasMessageContainingAll("has been added", "--initial-cluster-state=existing");
   }
 
   @Test

@@ -58,6 +58,12 @@ public final class DataDir implements AutoCloseable {
   private static final int LOCK_LINES = 2;
   private static final int LOCK_BYTES_MAX = 8 * 1024;
 
+  /** The remedy for a directory that has lost a part. */
+  static final String START_ANEW =
+      "move the data directory away, and replace the member; restore a sole member from its"
+          + " member/snap/db, which may lack the last writes, with \"quorate utl snapshot restore"
+          + " --skip-hash-check\"";
+
   /** Part of the name of every stack frame in LMDB. */
   private static final String LMDB = "lmdb";
 
@@ -364,7 +370,8 @@ public final class DataDir implements AutoCloseable {
     for (String name : List.of(JOURNAL, STORE)) {
       if (names.contains(name)) {
         throw new DataDirException(
-            "data directory %s has member/%s, but no member/identity".formatted(root, name));
+            "data directory %s has member/%s, but no member/identity; %s"
+                .formatted(root, name, START_ANEW));
       }
     }
     refuseEtcd(root);

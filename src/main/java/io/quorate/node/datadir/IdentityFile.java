@@ -154,6 +154,7 @@ final class IdentityFile {
   }
 
   private static DataDirException damaged(Path file, String why) {
-    return new DataDirException("identity file " + file + " is damaged: " + why);
+    return new DataDirException(
+        "identity file " + file + " is damaged: " + why + "; " + DataDir.START_ANEW);
   }
 }

@@ -1,11 +1,13 @@
 package io.quorate.node.datadir;
 
 import io.quorate.platform.files.DurableFile;
+import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
 
 /**
  * Where the log of a member is: in its data directory, or in the directory of {@code --wal-dir}, to
@@ -13,6 +15,7 @@ import java.util.Optional;
  * a member that started without its log would have forgotten its votes.
  */
 final class LogLocation {
+  private static final Logger LOG = FieldLogger.of(LogLocation.class);
   private static final String JOURNAL = "journal";
 
   private final Path inDataDir;
@@ -27,14 +30,19 @@ final class LogLocation {
   /**
    * The directory of the log; created if necessary.
    *
-   * @param walDir the value of the flag; it must not contradict where the log is
+   * @param walDir the value of the flag; it places a new log, and must not hold a second one
    */
   Path open(Optional<Path> walDir) throws IOException, DataDirException {
     if (walDir.isPresent()) {
       link(walDir.get().resolve(JOURNAL));
     }
     if (Files.isSymbolicLink(inDataDir) && !Files.isDirectory(inDataDir)) {
-      throw new DataDirException("the log is missing: " + inDataDir + " is a dangling link");
+      throw new DataDirException(
+          "the log is missing: "
+              + inDataDir
+              + " is a dangling link"
+              + "; mount its volume, or point the link to where the log is now; if it is lost, "
+              + DataDir.START_ANEW);
     }
     DataDir.create(inDataDir);
     return inDataDir;
@@ -42,19 +50,43 @@ final class LogLocation {
 
   private void link(Path target) throws IOException, DataDirException {
     if (Files.exists(inDataDir, LinkOption.NOFOLLOW_LINKS)) {
-      Path present = Files.isSymbolicLink(inDataDir) ? target() : inDataDir;
-      if (!present.equals(target)) {
-        throw new DataDirException("the log is in " + present + ", but --wal-dir is " + target);
+      if (Files.isDirectory(inDataDir)) {
+        checkFlag(target);
       }
       return;
     }
-    if (Files.exists(target) && !DataDir.list(target).isEmpty()) {
-      throw new DataDirException("--wal-dir holds the log of another member: " + target);
+    if (hasLog(target)) {
+      throw new DataDirException(
+          ("--wal-dir holds the log of another member: %s; move it away, or if it belongs to this"
+                  + " data directory, make %s a symbolic link to it")
+              .formatted(target, inDataDir));
     }
     DataDir.create(target);
     DurableFile.syncName(target);
     Files.createSymbolicLink(inDataDir, target);
     DurableFile.syncName(inDataDir);
+  }
+
+  /** The member keeps the log that it has, wherever the flag points. */
+  private void checkFlag(Path target) throws IOException, DataDirException {
+    if (Files.exists(target) && Files.isSameFile(inDataDir, target)) {
+      return;
+    }
+    Path present = Files.isSymbolicLink(inDataDir) ? target() : inDataDir;
+    if (hasLog(target)) {
+      throw new DataDirException(
+          ("the log is in %s, but --wal-dir has another in %s; remove the flag, or if that is a"
+                  + " current copy, replace %s with a symbolic link to it")
+              .formatted(present, target, inDataDir));
+    }
+    LOG.atWarn()
+        .addKeyValue("path", present)
+        .addKeyValue("wal-dir", target.resolveSibling(""))
+        .log("ignoring --wal-dir, since the log is elsewhere");
+  }
+
+  private static boolean hasLog(Path dir) throws IOException {
+    return Files.exists(dir) && !DataDir.list(dir).isEmpty();
   }
 
   private Path target() throws IOException {

@@ -244,14 +244,9 @@ public final class ClusterJoin {
       if (started && replaceLost && member.peerUrls().equals(own)) {
         return Optional.of(rejoin(cluster, member, owner.identity().name(), others, peers));
       }
-      if (started && member.id() == self) {
-        MemberGoneException gone = MemberGoneException.bootstrapped(self);
-        throw new StartException(
-            rejoinsUnaided(member, cluster)
-                ? gone.getMessage()
-                    + ", but its data is missing; check --data-dir, or start it with"
-                    + " --initial-cluster-state=existing to rejoin"
-                : gone.withRemedy());
+      boolean isSuccessor = cluster.removed().contains(self) && member.peerUrls().equals(own);
+      if (started && (member.id() == self || isSuccessor)) {
+        throw new StartException(refusalAsNew(member, cluster));
       }
     }
     if (cluster.removed().contains(self)) {
@@ -265,6 +260,18 @@ public final class ClusterJoin {
               + ": restore this member from it, too");
     }
     return Optional.empty();
+  }
+
+  /** Why the process that is to be {@code member} cannot form a new cluster. */
+  private static String refusalAsNew(ClusterMember member, ClusterMembers cluster) {
+    String join = "start it with --initial-cluster-state=existing";
+    if (member.clientUrls().isEmpty()) {
+      return "this member has been added to a running cluster; " + join;
+    }
+    MemberGoneException gone = MemberGoneException.bootstrapped(member.id());
+    return rejoinsUnaided(member, cluster)
+        ? gone.getMessage() + ", but its data is missing; check --data-dir, or " + join
+        : gone.withRemedy();
   }
 
   /**

@@ -265,14 +265,22 @@ public final class TlsFlags {
     return open(PEERS, urls.peerSecurity(), urls.listenPeer(), config.dataDir());
   }
 
-  /** The same for clients. */
+  /** The same for clients. As in etcd, the files need not exist unless a URL uses TLS. */
   public static TlsContext openClients(ServerConfig config) throws ConfigException {
     ServerConfig.Urls urls = config.urls();
     List<EtcdUrl> listen = new ArrayList<>(urls.listenClient());
     listen.addAll(config.http().listen());
-    return urls.clientSecurity().isSecure()
-        ? open(CLIENTS, urls.clientSecurity(), listen, config.dataDir())
-        : TlsContext.none();
+    try {
+      return urls.clientSecurity().isSecure()
+          ? open(CLIENTS, urls.clientSecurity(), listen, config.dataDir())
+          : TlsContext.none();
+    } catch (ConfigException unusable) {
+      listen.addAll(config.metrics().listen());
+      if (listen.stream().anyMatch(EtcdUrl::isTls)) {
+        throw unusable;
+      }
+      return TlsContext.none();
+    }
   }
 
   private static TlsContext open(

@@ -242,7 +242,8 @@ class DataDirTest {
   void refusesDataWithoutAnIdentity() throws Exception {
     Files.createDirectories(dir.resolve("member/journal"));
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessage("data directory " + dir + " has member/journal, but no member/identity");
+        .hasMessageStartingWith(
+            "data directory " + dir + " has member/journal, but no member/identity; move");
   }
 
   @Test
@@ -288,9 +289,9 @@ class DataDirTest {
     String whole = Files.readString(file);
     Files.writeString(file, whole + "founder.2=http://a:1\n");
     assertThatThrownBy(() -> DataDir.open(dir))
-        .hasMessageEndingWith("no name of an initial member");
+        .hasMessageContaining("no name of an initial member; move");
     Files.writeString(file, whole + "founder.x=http://a:1 a\n");
-    assertThatThrownBy(() -> DataDir.open(dir)).hasMessageEndingWith("no id");
+    assertThatThrownBy(() -> DataDir.open(dir)).hasMessageContaining("no id; move");
   }
 
   @Test

@@ -34,9 +34,13 @@ class LogLocationTest {
   @Test
   void neverStartsWithoutTheLogThatThereWas() throws Exception {
     Files.writeString(open("wal").resolve("1.log"), "x");
+    assertThat(open("other").resolve("1.log")).exists();
+    Files.createSymbolicLink(dir.resolve("alias"), dir.resolve("wal"));
+    assertThat(open("alias").resolve("1.log")).exists();
+    Files.createDirectories(dir.resolve("other/journal/1.log"));
     assertThatThrownBy(() -> open("other"))
-        .hasMessage(
-            "the log is in %s, but --wal-dir is %s",
+        .hasMessageStartingWith(
+            "the log is in %s, but --wal-dir has another in %s",
             dir.resolve("wal/journal"), dir.resolve("other/journal"));
     Files.move(dir.resolve("wal"), dir.resolve("lost"));
     assertThatThrownBy(() -> open("")).hasMessageContaining("is a dangling link");
@@ -45,8 +49,9 @@ class LogLocationTest {
 
   @Test
   void logInTheDataDirectoryStaysThere() throws Exception {
-    open("");
-    assertThatThrownBy(() -> open("wal")).hasMessageContaining("but --wal-dir is");
+    Files.writeString(open("").resolve("1.log"), "x");
+    assertThat(open("wal").resolve("1.log")).exists();
+    assertThat(dir.resolve("wal")).doesNotExist();
   }
 
   @Test

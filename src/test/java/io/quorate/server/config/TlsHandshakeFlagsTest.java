@@ -191,7 +191,12 @@ class TlsHandshakeFlagsTest {
   /** Only etcd's gateway uses it, which is a client of the member there. */
   @Test
   void certificateOfTheGatewayMustExist() {
-    assertThatThrownBy(() -> accepting("--client-cert-file=c", "--client-key-file=k"))
+    assertThatThrownBy(
+            () ->
+                accepting(
+                    "--client-cert-file=c",
+                    "--client-key-file=k",
+                    "--listen-metrics-urls=https://127.0.0.1:1"))
         .hasMessage("open " + dir.resolve("c") + ": no such file or directory");
   }
 
@@ -229,5 +234,10 @@ class TlsHandshakeFlagsTest {
       assertThat(Duration.between(made.getNotBefore().toInstant(), made.getNotAfter().toInstant()))
           .isEqualTo(Duration.ofDays(3 * 365));
     }
+  }
+
+  @Test
+  void filesForClientsNeedNotExistWithoutAUrlThatUsesThem() throws Exception {
+    assertThat(open(List.of("--cert-file=c", "--key-file=k")).canListen()).isFalse();
   }
 }

@@ -10,7 +10,6 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
 import io.opentelemetry.sdk.trace.samplers.Sampler;
 import io.quorate.net.grpc.MethodTable;
-import io.quorate.node.config.StartException;
 import io.quorate.node.request.ProposalObserver;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.server.config.TracingSettings;
@@ -48,7 +47,7 @@ public final class OpenTelemetryTracing implements RequestTracing {
   }
 
   /** Begins to trace; connects to the collector when there are spans. */
-  public static RequestTracing start(TracingSettings settings) throws StartException {
+  public static RequestTracing start(TracingSettings settings) {
     ExporterLog.install();
     OtlpGrpcSpanExporter exporter;
     try {
@@ -58,8 +57,10 @@ public final class OpenTelemetryTracing implements RequestTracing {
               .setTimeout(EXPORT_TIMEOUT)
               .build();
     } catch (IllegalArgumentException e) {
-      throw new StartException(
-          "--distributed-tracing-address is " + settings.address() + ": " + e.getMessage());
+      LOG.atWarn()
+          .addKeyValue("address", settings.address())
+          .log("--distributed-tracing-address is not a host and port; tracing is off");
+      return RequestTracing.NONE;
     }
     LOG.atDebug()
         .addKeyValue("address", settings.address())

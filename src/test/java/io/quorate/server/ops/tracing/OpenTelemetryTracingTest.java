@@ -166,4 +166,11 @@ class OpenTelemetryTracingTest {
     assertThatThrownBy(() -> start("127.0.0.1:1", "--distributed-tracing-sampling-rate=1000001"))
         .hasMessageContaining("(tracing sampling rate must be less than 1000000)");
   }
+
+  @Test
+  void memberStartsWithoutTracingIfTheAddressIsMalformed() throws Exception {
+    try (Quorate member = start("127.0.0.1:x")) {
+      assertThat(call(member, "KV/Put", put("k"), SAMPLED)).isEqualTo("0");
+    }
+  }
 }
