@@ -1,6 +1,7 @@
 package io.quorate.net.http;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapHolder;
@@ -51,13 +52,20 @@ public final class PartialMessage {
    * Copies the next part.
    *
    * @param expected the size of the whole message, or a bound for it
-   * @throws io.quorate.base.EtcdException "too many requests" if there is no room
+   * @throws EtcdException "too many requests" if there is no room, or "request is too large" if
+   *     there never will be
    */
   public void add(byte[] array, int from, int to, long expected) {
     if (from == to) {
       return;
     }
     expectedBytes = expected;
+    if (expected > SMALL_BYTES_MAX && neededBytes() > whole.messageBytesMax()) {
+      clear();
+      throw new EtcdException(
+          EtcdError.Code.RESOURCE_EXHAUSTED,
+          "etcdserver: request is too large for the heap; split it, or raise QUORATE_HEAP");
+    }
     heldBytes += to - from + PART_OVERHEAD_BYTES;
     HeapClaim claim = isAdmitted ? whole : beginning;
     if (!claim.tryAdd(Math.max(0, heldBytes - claim.bytes()))) {
@@ -75,14 +83,18 @@ public final class PartialMessage {
 
   /** Reserves room for the whole message; false if there is none at the moment. */
   boolean admit() {
-    // The parts of a usual message have less overhead than this.
-    long overhead = expectedBytes / 128;
-    isAdmitted = whole.tryAdd(Math.max(Heap.sizeOf(expectedBytes), expectedBytes + overhead));
+    isAdmitted = whole.tryAdd(neededBytes());
     if (isAdmitted) {
       whole.add(Math.max(0, heldBytes - whole.bytes()));
       beginning.set(0);
     }
     return isAdmitted;
+  }
+
+  private long neededBytes() {
+    // The parts of a usual message have less overhead than this.
+    long overhead = expectedBytes / 128;
+    return Math.max(Heap.sizeOf(expectedBytes), expectedBytes + overhead);
   }
 
   /** Gives up the request for lack of memory. Its reader learns that from {@link #check}. */

@@ -191,6 +191,11 @@ public final class HeapAccount implements MetricsSource {
         + used.of(HeapUse.PROPOSALS);
   }
 
+  /** The largest message that {@link #admits} while nothing else is held. */
+  long messageBytesMax() {
+    return incomingBytesMax(clientBytes) / (FREE_MULTIPLE + 1) * FREE_MULTIPLE;
+  }
+
   long callBytesMax() {
     return Math.max(0, roomForCalls() - reserveBytes) / FREE_MULTIPLE * (FREE_MULTIPLE - 1);
   }

@@ -94,6 +94,11 @@ public final class HeapClaim implements AutoCloseable {
     return holder.account.callBytesMax();
   }
 
+  /** The size beyond which a request would wait for room in vain. */
+  public long messageBytesMax() {
+    return holder.account.messageBytesMax();
+  }
+
   @Override
   public void close() {
     synchronized (this) {

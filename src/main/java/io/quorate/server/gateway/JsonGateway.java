@@ -72,7 +72,7 @@ public final class JsonGateway implements Gateway {
     try {
       return Long.parseLong(head.header("content-length"));
     } catch (NumberFormatException unknown) {
-      return Long.MAX_VALUE;
+      return -1;
     }
   }
 

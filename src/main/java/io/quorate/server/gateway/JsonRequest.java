@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
 final class JsonRequest implements RequestReader {
   private static final byte[] EMPTY = {'{', '}'};
 
+  /**
+   * The room for which a document of unknown size waits. It must not grow with {@code
+   * --max-request-bytes}, or a small heap would never have it. A larger document takes more room as
+   * it arrives.
+   */
+  private static final int UNKNOWN_SIZE_BYTES = GrpcLimits.DEFAULT_MAX_REQUEST_BYTES / 3 * 4;
+
   private final GatewayRoutes.Route route;
   private final int documentBytesMax;
   private final long expectedBytes;
@@ -33,7 +40,7 @@ final class JsonRequest implements RequestReader {
 
   /**
    * @param documentBytesMax the largest document
-   * @param bodyBytes the size of all documents, or a larger one if that is unknown
+   * @param bodyBytes the size of all documents, or -1 if that is unknown
    * @param calls starts the call
    * @param out takes the refusal of a document
    */
@@ -45,7 +52,11 @@ final class JsonRequest implements RequestReader {
       Responder out) {
     this.route = route;
     this.documentBytesMax = documentBytesMax;
-    this.expectedBytes = Math.min(documentBytesMax, bodyBytes);
+    long bytesMax = bodyBytes < 0 ? UNKNOWN_SIZE_BYTES : bodyBytes;
+    this.expectedBytes =
+        Math.min(
+            documentBytesMax,
+            route.streamsRequests() ? Math.min(bytesMax, UNKNOWN_SIZE_BYTES) : bytesMax);
     this.calls = calls;
     this.out = out;
     this.begun = out.partialMessage();
@@ -88,7 +99,6 @@ final class JsonRequest implements RequestReader {
       throw GrpcLimits.tooLarge(bytes, documentBytesMax);
     }
     if (scanner.isBegun() || begun.size() > 0) {
-      // The size is not known, so a document that has become large may reach the limit.
       begun.add(array, from, to, bytes > PartialMessage.SMALL_BYTES_MAX ? expectedBytes : bytes);
     }
   }

@@ -33,7 +33,7 @@ public final class TestServer implements AutoCloseable {
     this(methods, HttpRoutes.NONE, GrpcLimits.defaults(), account);
   }
 
-  private TestServer(
+  public TestServer(
       MethodTable methods, HttpRoutes routes, GrpcLimits limits, HeapAccount account) {
     clients = new ClientConnections(account);
     system = ActorSystem.create("wire", config());

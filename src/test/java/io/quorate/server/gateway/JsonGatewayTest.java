@@ -15,15 +15,19 @@ import io.quorate.net.grpc.ResponseStream;
 import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.TestServer;
 import io.quorate.net.grpc.UnaryReply;
+import io.quorate.platform.heap.HeapAccount;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -288,6 +292,41 @@ class JsonGatewayTest {
     assertThat(response).startsWith("HTTP/1.1 401 Unauthorized\r\n");
     assertThat(unchunked(response))
         .isEqualTo("{\"error\":{\"code\":16,\"message\":\"etcdserver: invalid auth token\"}}\n");
+  }
+
+  /** Sends a body to a server whose limit for requests exceeds its heap. */
+  private static HttpResponse<String> sendToSmallHeap(HttpRequest.BodyPublisher body)
+      throws Exception {
+    MethodTable methods =
+        MethodTable.builder().unary("etcdserverpb.KV", "Range", JsonGatewayTest::range).build();
+    GrpcLimits limits = GrpcLimits.ofMaxRequestBytes(16 << 20);
+    HttpRoutes routes = HttpRoutes.NONE.withGateway(new JsonGateway(methods, limits));
+    try (TestServer small = new TestServer(methods, routes, limits, new HeapAccount(20 << 20, 0))) {
+      URI uri = URI.create("http://127.0.0.1:" + small.port() + "/v3/kv/range");
+      return HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .build()
+          .send(
+              HttpRequest.newBuilder(uri).POST(body).build(), HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {30_000, 3_000_000})
+  void aDocumentOfUnknownSizeNeedsNoRoomForTheLargestRequest(int keyBytes) throws Exception {
+    byte[] body = utf8(rangeBody("k".repeat(keyBytes)));
+    assertThat(
+            sendToSmallHeap(
+                    HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
+                .statusCode())
+        .isEqualTo(200);
+  }
+
+  @Test
+  void refusesADocumentThatTheHeapCanNeverHold() throws Exception {
+    String body = rangeBody("k".repeat(6_000_000));
+    assertThat(sendToSmallHeap(HttpRequest.BodyPublishers.ofString(body)).body())
+        .contains("request is too large for the heap");
   }
 
   @Test

@@ -63,6 +63,7 @@ final class Refusals {
     long bytes = call.request().getSerializedSize();
     long heap = capacity.heapBytes();
     boolean isJson = sweep.calls().wire().format() == Format.JSON;
+    long wireBytes = isJson ? Encoding.json(call.request()).length() : bytes;
     return note(
         text,
         (text.equals("etcdserver: request is too large")
@@ -74,10 +75,11 @@ final class Refusals {
                 && sweep.data().keyBytes() > MemoryLimits.keyBytes(heap))
             || (text.contains("request is too large: at most")
                 && bytes > MemoryLimits.writeBytes(heap))
+            || (text.contains("too large for the heap")
+                && wireBytes > MemoryLimits.writeBytes(heap) * (isJson ? 4 : 3) / 3)
             || (text.contains("message larger than max")
                 && isJson
-                && Encoding.json(call.request()).length()
-                    > capacity.transport().httpBodyBytesMax()));
+                && wireBytes > capacity.transport().httpBodyBytesMax()));
   }
 
   /** Whether {@code status} refuses a result that must be held in memory, and is too large. */

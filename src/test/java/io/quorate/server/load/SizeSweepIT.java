@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.quorate.base.WaitLimit;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.server.load.Load.Transport;
 import io.quorate.testkit.Scale;
 import io.quorate.testkit.Seeds;
 import java.io.IOException;
@@ -56,6 +57,13 @@ class SizeSweepIT {
     long seed = seeds().findFirst().orElseThrow();
     List<Sweep> cases = Sweep.betweenBounds(new Dice(seed), boundsOf(Capacity.DEFAULT));
     run(seed, new Plan.Setup(1, false, false), Capacity.DEFAULT, List.of(), cases);
+  }
+
+  @Test
+  void aLargeTransactionReachesJsonWatches() throws Exception {
+    List<Sweep> cases =
+        List.of(Sweep.ofVitastor(Transport.WEB_SOCKET), Sweep.ofVitastor(Transport.HTTP1));
+    run(0, new Plan.Setup(1, false, false), Capacity.RAISED, List.of(), cases);
   }
 
   @TestFactory

@@ -117,6 +117,15 @@ record Sweep(Quantity varies, Data data, Read read, End end, Reader calls, Watch
     return cases;
   }
 
+  /** Vitastor writes the statistics of all its volumes in one transaction, and watches them. */
+  static Sweep ofVitastor(Transport transport) {
+    Reader calls = new Reader(0, new Wire(Transport.HTTP1, Format.JSON, false), false, false);
+    Watch watch =
+        new Watch(new Reader(0, new Wire(transport, Format.JSON, false), false, false), 1, false);
+    Data data = new Data(12_000, KEY_BYTES_MIN, 380, 2, 1);
+    return new Sweep(Quantity.OPERATIONS, data, Read.BY_KEY, End.DELETION, calls, watch, watch);
+  }
+
   private static Sweep of(Dice dice, Quantity varies, Data data, Watch live, Watch late) {
     // The shortest lease of these members lasts 15 s.
     End end =

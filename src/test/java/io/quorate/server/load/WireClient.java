@@ -22,6 +22,7 @@ import io.quorate.server.load.Load.Format;
 import io.quorate.server.load.Load.Transport;
 import io.quorate.server.load.Load.Wire;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -159,7 +160,7 @@ final class WireClient implements AutoCloseable {
     HttpRequest post =
         HttpRequest.newBuilder(uri)
             .header("content-type", isJson ? "application/json" : "application/grpc-web")
-            .POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray()))
+            .POST(publisher(body.toByteArray(), requests.get(0).getSerializedSize() % 2 == 0))
             .build();
     HttpResponse<InputStream> response = HTTP.send(post, HttpResponse.BodyHandlers.ofInputStream());
     resources.add(response.body());
@@ -172,6 +173,12 @@ final class WireClient implements AutoCloseable {
       JsonNode document = parser.nextToken() == null ? null : JSON.readTree(parser);
       return document == null ? null : message(document, type);
     };
+  }
+
+  private static HttpRequest.BodyPublisher publisher(byte[] body, boolean tellsLength) {
+    return tellsLength
+        ? HttpRequest.BodyPublishers.ofByteArray(body)
+        : HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body));
   }
 
   private static @Nullable Message webFrame(DataInputStream in, Message type) throws IOException {
