@@ -191,6 +191,11 @@ public final class HeapAccount implements MetricsSource {
         + used.of(HeapUse.PROPOSALS);
   }
 
+  /** Whether half of the room for calls would be free after {@code added} more bytes. */
+  boolean canSpare(long added) {
+    return used.of(Kind.TRANSIENT) + added <= (roomForCalls() - reserveBytes) / 2;
+  }
+
   /** The largest message that {@link #admits} while nothing else is held. */
   long messageBytesMax() {
     return incomingBytesMax(clientBytes) / (FREE_MULTIPLE + 1) * FREE_MULTIPLE;

@@ -60,6 +60,11 @@ public final class HeapClaim implements AutoCloseable {
     return added;
   }
 
+  /** Like {@link #tryAdd}, for a use that is optional, and must leave room for the others. */
+  public boolean tryAddSpare(long more) {
+    return holder.account.canSpare(more) && tryAdd(more);
+  }
+
   /** Counts that the owner gives up for lack of room. */
   public void countRefusal() {
     holder.account.countRefusal(use);

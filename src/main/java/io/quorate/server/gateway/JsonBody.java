@@ -88,7 +88,7 @@ final class JsonBody implements ResponseBody {
       if (!isStream
           || printer == null
           || lineClaim.bytes() >= 2L * LINE_BYTES_MAX
-          || !lineClaim.tryAdd(2L * text.length())) {
+          || !lineClaim.tryAddSpare(2L * text.length())) {
         BodyPart part = line.size() == 1 ? text : joined(line);
         line.clear();
         memory.add(part.length());

@@ -114,6 +114,15 @@ class JsonBodyTest {
   }
 
   @Test
+  void anIncompleteLineLeavesRoomForTheRestOfItsMessage() {
+    HeapAccount account = new HeapAccount(2L * LINE.length(), 0);
+    HeapHolder holder = account.newHolder();
+    texts(body(Arrays.copyOf(MESSAGE, MESSAGE.length * 3 / 4), 10_000, holder));
+
+    assertThat(holder.claim(HeapUse.RESPONSES).tryAdd(LINE.length() / 2)).isTrue();
+  }
+
+  @Test
   void resetsAStreamThatEndsWithinAMessage() {
     JsonBody body =
         body(Arrays.copyOf(MESSAGE, MESSAGE.length / 2), 10_000, HeapHolder.unlimited());

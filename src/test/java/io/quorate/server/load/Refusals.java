@@ -86,8 +86,9 @@ final class Refusals {
   synchronized boolean isOfResult(Call call, Status status) {
     String text = String.valueOf(status.getDescription());
     Sweep.Data data = sweep.data();
-    boolean exceedsHeap =
-        data.bytes() + (long) data.keys() * PAIR_HEAP_BYTES > capacity.heapBytes() / RESULT_DIVISOR;
+    // A large array may take twice its length; see Heap.sizeOf.
+    long heapBytes = 2 * data.bytes() + (long) data.keys() * PAIR_HEAP_BYTES;
+    boolean exceedsHeap = heapBytes > capacity.heapBytes() / RESULT_DIVISOR;
     boolean isHeld =
         call.method() == Call.Method.TXN
             || call.method() == Call.Method.LEASE_TIME_TO_LIVE

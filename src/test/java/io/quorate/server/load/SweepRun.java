@@ -7,7 +7,6 @@ import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.quorate.base.EtcdError;
-import io.quorate.base.SafeText;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.chaos.grammar.CallResult;
 import io.quorate.chaos.grammar.ReferenceStore;
@@ -44,7 +43,6 @@ final class SweepRun {
   private static final int BATCH_OPS_MAX = 128;
   private static final int BATCH_BYTES_MAX = 1_000_000;
   private static final int SHORT_TTL_SECONDS = 20;
-  private static final int DIFFERENCE_CHARS_MAX = 1_000;
 
   /** Values are slices of this. */
   private static final ByteString NOISE = noise(20 << 20);
@@ -336,9 +334,8 @@ final class SweepRun {
     List<CallResult> allowed = model.execute(call);
     if (!ResultComparison.EXACT.match(call, allowed, actual)) {
       String difference = ResultComparison.EXACT.describeDifference(call, allowed, actual);
-      throw new AssertionError(
-          SafeText.truncate(
-              difference.substring(difference.lastIndexOf("  expected ")), DIFFERENCE_CHARS_MAX));
+      // The request may be very long.
+      throw new AssertionError(difference.substring(difference.lastIndexOf("  expected ")));
     }
   }
 }

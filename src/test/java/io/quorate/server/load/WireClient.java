@@ -33,6 +33,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +211,7 @@ final class WireClient implements AutoCloseable {
     }
     return () -> {
       socket.request(1);
-      if (!(texts.received.take() instanceof String text)) {
+      if (!(texts.take(socket) instanceof String text)) {
         throw new IOException("the web socket was closed");
       }
       return message(JSON.readTree(text), type);
@@ -220,6 +222,21 @@ final class WireClient implements AutoCloseable {
   private static final class Texts implements WebSocket.Listener {
     private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
     private final StringBuilder text = new StringBuilder();
+
+    /** The JDK can miss the end of a connection, but not that a ping fails. */
+    Object take(WebSocket socket) throws InterruptedException {
+      while (true) {
+        Object next = received.poll(1, TimeUnit.SECONDS);
+        if (next != null) {
+          return next;
+        }
+        try {
+          socket.sendPing(ByteBuffer.allocate(0)).get();
+        } catch (ExecutionException closed) {
+          return closed;
+        }
+      }
+    }
 
     @Override
     public void onOpen(WebSocket socket) {}
