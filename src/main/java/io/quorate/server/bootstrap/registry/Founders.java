@@ -46,7 +46,11 @@ record Founders(int size, List<Founder> all) {
   }
 
   static StartException refused(String why) {
-    return new StartException("failed to join discovery cluster (" + why + ")");
+    return new StartException(
+        "failed to join discovery cluster ("
+            + why
+            + "); to form a new cluster, start its members with distinct names and a new"
+            + " --discovery-token, after putting their number at /_etcd/registry/TOKEN/_config/size");
   }
 
   private List<Founder> first() {

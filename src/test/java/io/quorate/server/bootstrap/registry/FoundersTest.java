@@ -21,7 +21,7 @@ class FoundersTest {
     assertThat(founders.initialCluster()).containsOnlyKeys("a", "b");
     founders.checkRoomFor("/m/a");
     assertThatThrownBy(() -> founders.checkRoomFor("/m/c"))
-        .hasMessage("failed to join discovery cluster (discovery: cluster is full)");
+        .hasMessageStartingWith("failed to join discovery cluster (discovery: cluster is full); ");
   }
 
   @Test
@@ -37,7 +37,8 @@ class FoundersTest {
   @ValueSource(strings = {"", "0", "-1", "x", "3 "})
   void refusesASizeThatIsNoNumberOfMembers(String size) {
     assertThatThrownBy(() -> Founders.sizeOf(size))
-        .hasMessage("failed to join discovery cluster (discovery: size key is bad)");
+        .hasMessageStartingWith("failed to join discovery cluster (discovery: size key is bad); ")
+        .hasMessageEndingWith("/_etcd/registry/TOKEN/_config/size");
   }
 
   @Test
