@@ -50,7 +50,8 @@ record Founders(int size, List<Founder> all) {
         "failed to join discovery cluster ("
             + why
             + "); to form a new cluster, start its members with distinct names and a new"
-            + " --discovery-token, after putting their number at /_etcd/registry/TOKEN/_config/size");
+            + " --discovery-token, after putting their number at"
+            + " /_etcd/registry/TOKEN/_config/size");
   }
 
   private List<Founder> first() {
