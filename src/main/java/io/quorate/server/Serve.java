@@ -347,7 +347,7 @@ public final class Serve {
       return gone.withRemedy();
     }
     Throwable known = unusableLog(failure);
-    if (known instanceof CorruptJournalException) {
+    if (known instanceof CorruptJournalException corrupt && !corrupt.hasAdvice()) {
       return known.getMessage()
           + "; replace the member, or if it is the only one, run \"quorate utl repair\"";
     }

@@ -13,17 +13,28 @@ public final class CorruptJournalException extends IOException {
   private final transient Path file;
   private final long offset;
   private final String reason;
+  private final boolean hasAdvice;
 
   /** Creates the error for {@code file}, which is corrupt at {@code offset}, in bytes. */
   public CorruptJournalException(Path file, long offset, String reason) {
+    this(file, offset, reason, false);
+  }
+
+  private CorruptJournalException(Path file, long offset, String reason, boolean hasAdvice) {
     super("journal is corrupt: " + file + " at offset " + offset + ": " + reason);
     this.file = file;
     this.offset = offset;
     this.reason = reason;
+    this.hasAdvice = hasAdvice;
   }
 
   CorruptJournalException withAdvice(String advice) {
-    return new CorruptJournalException(file, offset, reason + "; " + advice);
+    return new CorruptJournalException(file, offset, reason + "; " + advice, true);
+  }
+
+  /** Whether the message ends with a remedy for this kind of damage. */
+  public boolean hasAdvice() {
+    return hasAdvice;
   }
 
   /** The corrupt file. */
