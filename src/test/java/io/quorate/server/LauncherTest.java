@@ -70,6 +70,13 @@ class LauncherTest extends LauncherTree {
     String own = "-cp\n" + dist + "quorate.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
         .endsWith(own + "\nio.quorate.tools.ctl.CtlMain\nget\na b\n--keys-only\n");
+
+    Files.createFile(Files.createDirectories(Path.of(dist, "lib")).resolve("lmdbjava.jar"));
+    assertThat(run(env, etcdctl.toString(), "snapshot", "save", "a").out()).contains(own + "\n");
+    for (String offline : List.of("status", "restore")) {
+      assertThat(run(env, etcdctl.toString(), "snapshot", "-w", "json", offline, "a").out())
+          .contains("lmdbjava.jar\nio.quorate.tools.ctl.CtlMain\n");
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.embedded.Quorate;
 import io.quorate.testkit.Product;
 import io.quorate.tools.ctl.RecordedCommands.Recorded;
+import io.quorate.tools.ctl.command.Commands;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
 import java.io.ByteArrayInputStream;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -141,6 +143,41 @@ class CtlTest {
     Result result = run("127.0.0.1:1", "", List.of("get", "a", "--command-timeout=300ms"));
     assertThat(result.exit()).isEqualTo(1);
     assertThat(result.err()).contains("127.0.0.1:1").endsWith("Error: context deadline exceeded\n");
+  }
+
+  @Test
+  void everyGroupRefusesAnUnknownSubcommand() {
+    assertThat(Commands.root().group().all())
+        .filteredOn(command -> command.action() == null)
+        .isNotEmpty()
+        .allSatisfy(
+            group -> {
+              Result result = run("127.0.0.1:1", "", List.of(group.name(), "xyz", "file"));
+              assertThat(result.exit()).isEqualTo(1);
+              assertThat(result.err()).contains("unknown command \"xyz\"", "ctl " + group.name());
+            });
+  }
+
+  @Test
+  void verifiesAndRestoresSnapshotsLikeEtcdctl35() throws IOException {
+    String file = folder.resolve("good.db").toString();
+    try (Quorate server = Quorate.start()) {
+      String endpoint = server.endpoints().get(0).toString();
+      run(endpoint, "", List.of("put", "k", "v"));
+      assertThat(run(endpoint, "", List.of("snapshot", "s", file)).exit()).isZero();
+    }
+    Path truncated = folder.resolve("truncated.db");
+    Files.write(truncated, Arrays.copyOf(Files.readAllBytes(Path.of(file)), 5000));
+    Path dir = folder.resolve("restored");
+    List<String> restore =
+        List.of("--cacert=unused", "snapshot", "restore", file, "--data-dir", dir.toString());
+
+    assertThat(run("", "", List.of("-w", "json", "snapshot", "status", file)).out())
+        .contains("\"revision\":2");
+    assertThat(run("", "", List.of("snapshot", "status", truncated.toString())).exit()).isOne();
+    assertThat(run("", "", restore).exit()).isZero();
+    assertThat(dir.resolve("member")).isNotEmptyDirectory();
+    assertThat(run("", "", restore).exit()).isOne();
   }
 
   @Test

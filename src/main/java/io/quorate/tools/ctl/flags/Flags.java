@@ -178,6 +178,15 @@ public final class Flags {
     return UserInput.text("--" + name, typed(name));
   }
 
+  /** Those of {@code wanted} that were given, each as {@code --name=value}. */
+  public List<String> asArguments(List<Flag> wanted) {
+    return wanted.stream()
+        .map(Flag::name)
+        .filter(this::isGiven)
+        .map(name -> "--" + name + "=" + text(name))
+        .toList();
+  }
+
   /** The value of a text that is a key. */
   public Bytes bytes(String name) {
     return Bytes.wrap(RawText.bytes(typed(name)));

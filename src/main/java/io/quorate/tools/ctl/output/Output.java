@@ -8,8 +8,10 @@ import io.quorate.tools.cli.Exit;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
@@ -31,6 +33,11 @@ public final class Output {
   /** Writes to {@code to}. */
   public Output(OutputStream to) {
     this.to = new BufferedOutputStream(to, BUFFER_BYTES);
+  }
+
+  /** This output as a writer of UTF-8, which flushes each line and ignores errors. */
+  public PrintWriter writer() {
+    return new PrintWriter(to, true, StandardCharsets.UTF_8);
   }
 
   /** Prints a text, which may be a {@link RawText}. */

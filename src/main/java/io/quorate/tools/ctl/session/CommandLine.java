@@ -55,7 +55,7 @@ public record CommandLine(String path, Command command, Flags flags, List<String
   /** What stands where the name of a command is missing; null if nothing does. */
   public @Nullable String unknownName() {
     int at = firstName();
-    return at < 0 || !path.equals(PROGRAM) ? null : arguments.get(at);
+    return at < 0 || command.action() != null ? null : arguments.get(at);
   }
 
   /**

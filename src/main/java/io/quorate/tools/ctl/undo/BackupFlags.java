@@ -52,16 +52,7 @@ final class BackupFlags {
   static KeyState open(
       Flags flags, long clusterId, Optional<Instant> time, Scope scope, Consumer<String> notes) {
     List<String> passed = new ArrayList<>(List.of("--target=" + flags.text(TARGET.name())));
-    for (Flag flag : OTHERS) {
-      if (flags.isGiven(flag.name())) {
-        boolean isSwitch = flag.kind() == Flag.Kind.SWITCH;
-        passed.add(
-            "--"
-                + flag.name()
-                + "="
-                + (isSwitch ? flags.isSet(flag.name()) : flags.text(flag.name())));
-      }
-    }
+    passed.addAll(flags.asArguments(OTHERS));
     if (!flags.isGiven("cluster-id")) {
       passed.add("--cluster-id=" + Long.toHexString(clusterId));
     }
