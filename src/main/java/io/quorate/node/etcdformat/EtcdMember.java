@@ -118,6 +118,12 @@ public final class EtcdMember implements AutoCloseable {
     }
   }
 
+  /** Whether authentication is enabled, and the cluster's version is earlier than 3.7. */
+  public boolean mayHaveEarlierPermissionRules() throws IOException {
+    return BackendImport.authIn(files.store()).isEnabled()
+        && BackendImport.clusterVersionIn(files.store()).matches("(3\\.[0-6]\\..*)?");
+  }
+
   /** Whether any member has raised an alarm of {@code type}. */
   public boolean hasAlarm(Alarm.Type type) throws IOException {
     for (BoltCursor rows = files.store().bucket("alarm"); rows.next(); ) {

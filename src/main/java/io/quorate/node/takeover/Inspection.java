@@ -36,6 +36,21 @@ final class Inspection implements AutoCloseable {
 
   private static final int MIB = 1 << 20;
 
+  /** What etcd 3.7 refuses, and etcd 3.5.16 allows. */
+  private static final List<String> STRICTER_RULES =
+      List.of(
+          "authentication is enabled, and Quorate has the permission rules of etcd 3.7, which are"
+              + " stricter than those before 3.5.28 and 3.6.9: test your clients first; Patroni"
+              + " 4.1.0, for example, fails and leaves PostgreSQL read-only",
+          "these calls will need a login: member list, endpoint status, alarm list, and all"
+              + " lease calls",
+          "these calls will need the root role: compaction, raising and disarming alarms,"
+              + " move-leader, and downgrade",
+          "these calls will need permissions on keys: lease keep-alive (write on the lease's keys),"
+              + " lease list (read on the keys of all leases), watch --from-key (read on all"
+              + " later keys), nested transactions, and a put in a transaction (read for prev_kv,"
+              + " and write on its lease's keys)");
+
   /**
    * The space that a takeover needs on the volume of {@code dir}.
    *
@@ -93,6 +108,9 @@ final class Inspection implements AutoCloseable {
           hasNoSpaceAlarm = opened.hasAlarm(Alarm.Type.NOSPACE);
           if (hasNoSpaceAlarm) {
             warnings.add("the NOSPACE alarm stays: free space, and run \"etcdctl alarm disarm\"");
+          }
+          if (opened.mayHaveEarlierPermissionRules()) {
+            warnings.addAll(STRICTER_RULES);
           }
           opened.check(obstacles::add);
           checkOwner();
