@@ -292,14 +292,13 @@ final class Reverts {
   private static Json of(Remainder rest) {
     long unlisted =
         rest.deleted().stream().skip(REMAINDER_ITEMS_MAX).mapToLong(Remainder.Deleted::keys).sum()
-            + rest.overwritten().stream().skip(REMAINDER_ITEMS_MAX).count();
+            + rest.singles().stream().skip(REMAINDER_ITEMS_MAX).count();
     return new Json()
         .bytes("prefix", ByteString.copyFrom(rest.prefix().unsafeArray()))
         .objects(
             "deleted", rest.deleted().stream().limit(REMAINDER_ITEMS_MAX).map(Reverts::of).toList())
         .objects(
-            "overwritten",
-            rest.overwritten().stream().limit(REMAINDER_ITEMS_MAX).map(Reverts::of).toList())
+            "singles", rest.singles().stream().limit(REMAINDER_ITEMS_MAX).map(Reverts::of).toList())
         .integer("unlisted", unlisted)
         .integer("managed", rest.managed())
         .labels("omissions", rest.omissions());
@@ -313,9 +312,10 @@ final class Reverts {
             "names", deleted.names().stream().limit(REMAINDER_NAMES_MAX).map(Bytes::utf8).toList());
   }
 
-  private static Json of(Remainder.Overwritten key) {
+  private static Json of(Remainder.Single key) {
     return new Json()
         .bytes("key", ByteString.copyFrom(key.key().unsafeArray()))
+        .flag("isDeleted", key.isDeleted())
         .integer("revision", key.revision());
   }
 

@@ -8,7 +8,7 @@ import io.quorate.client.Range;
 import io.quorate.proto.own.Coverage;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.DeletedKeys.Cursor;
-import io.quorate.tools.revert.Remainder.Overwritten;
+import io.quorate.tools.revert.Remainder.Single;
 import io.quorate.tools.values.ObjectFields;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,11 +40,13 @@ record Comparison(RemovalLog log, KeyState now) {
    * What a revert undoes, in the time after revision {@code from} and up to {@code to}.
    *
    * @param revisions those of its removals, whose keys {@code hasKey} omits if they are streamed
+   * @param streamed the states that have those keys
    * @param began the revisions at which its requests began
    */
   record Undone(
       Set<Long> revisions,
       Predicate<Bytes> hasKey,
+      List<KeyState> streamed,
       long from,
       LongSummaryStatistics began,
       long to) {
@@ -111,8 +114,9 @@ record Comparison(RemovalLog log, KeyState now) {
     int managed = all - missing.size();
     Coverage lacking = log.coverage(undone.from() + 1, now.revision(), undone.from + 1).build();
     lacking = PastReads.narrow(lacking, Predicate.not(log::isRoutine));
-    return new Remainder(
-        log.prefix, deleted, overwritten(undone), managed, PastReads.omissions(lacking));
+    List<Single> singles =
+        Stream.concat(leased(undone).stream(), overwritten(undone).stream()).toList();
+    return new Remainder(log.prefix, deleted, singles, managed, PastReads.omissions(lacking));
   }
 
   private boolean isManaged(Removal removal, Removal cause) {
@@ -172,21 +176,58 @@ record Comparison(RemovalLog log, KeyState now) {
             || removal.is(it -> it.is("services/endpoints")));
   }
 
-  /** Under the same top-level prefixes. The keys that are rewritten all day come last. */
-  private List<Overwritten> overwritten(Undone undone) {
-    ClusterTimeline cluster = log.cluster;
-    DeletedKeys earlier = new DeletedKeys(cluster);
-    ToLongFunction<KeyValue> before = kv -> Math.max(undone.from(), kv.createRevision());
-    log.removals().stream()
+  /** The top-level prefixes of the keys outside Kubernetes that the revert restores. */
+  private Stream<Interval> applications(Undone undone) {
+    return log.removals().stream()
         .filter(undone::hasPlain)
         .map(Removal::application)
         .distinct()
-        .map(it -> cluster.mayRead(Interval.prefix(it)) ? Interval.prefix(it) : log.scope.keys())
+        .map(
+            it ->
+                log.cluster.mayRead(Interval.prefix(it)) ? Interval.prefix(it) : log.scope.keys());
+  }
+
+  /**
+   * The missing keys whose leases are alive, which the log omits. They are only named, since such a
+   * key may be a lock that its owner has released.
+   */
+  private List<Single> leased(Undone undone) {
+    List<Interval> applications = applications(undone).toList();
+    Map<Bytes, Single> found = new TreeMap<>();
+    for (long revision : new TreeSet<>(List.of(undone.from, undone.began.getMin() - 1))) {
+      KeyState then = log.cluster.at(Math.max(revision, log.oldest()));
+      KeyState gone = new DeletedKeys.AtOnce(then, now, undone.hasKey.negate());
+      for (KeyState restored : undone.streamed) {
+        gone = new DeletedKeys.AtOnce(gone, restored, any -> true);
+      }
+      RevertPlan plan = new RevertPlan(log.cluster.client(), gone, now, false);
+      for (Interval keys : applications) {
+        gone.forEach(
+            keys,
+            Range.Parts.KEYS,
+            kv -> {
+              if (kv.lease() != 0
+                  && found.size() < Selector.LISTED_KEYS_MAX
+                  && plan.lives(kv.lease())) {
+                found.put(kv.key(), new Single(kv.key(), then.revision(), 0, true));
+              }
+            });
+      }
+    }
+    return List.copyOf(found.values());
+  }
+
+  /** The keys that are rewritten all day come last. */
+  private List<Single> overwritten(Undone undone) {
+    ClusterTimeline cluster = log.cluster;
+    DeletedKeys earlier = new DeletedKeys(cluster);
+    ToLongFunction<KeyValue> before = kv -> Math.max(undone.from(), kv.createRevision());
+    applications(undone)
         .flatMap(keys -> cluster.at(undone.to()).read(keys, Range.Parts.KEYS))
         .filter(kv -> kv.modRevision() > before.applyAsLong(kv))
         .limit(Selector.LISTED_KEYS_MAX)
         .forEach(kv -> earlier.add(kv.key(), before.applyAsLong(kv), 0));
-    List<Overwritten> found = new ArrayList<>();
+    List<Single> found = new ArrayList<>();
     Consumer<Step> add =
         step -> {
           KeyValue then = step.past().orElseThrow();
@@ -195,11 +236,11 @@ record Comparison(RemovalLog log, KeyState now) {
               .filter(kv -> kv.lease() == 0 && !(kv.keyText().startsWith(log.root) && isObject))
               .map(kv -> kv.version() - then.version())
               .ifPresent(
-                  it -> found.add(new Overwritten(then.key(), before.applyAsLong(then), it)));
+                  it -> found.add(new Single(then.key(), before.applyAsLong(then), it, false)));
         };
     new RevertPlan(cluster.client(), earlier, now, false)
         .forEach(earlier.intervals(Removal::applicationOf), add);
-    found.sort(Comparator.comparingLong(Overwritten::writes));
+    found.sort(Comparator.comparingLong(Single::writes));
     return found;
   }
 }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * removes it, and Helm marks a release as uninstalling. The methods block.
  *
  * @param unixSeconds 0 if it is unknown
- * @param assumption the version that was chosen, if encryption hides the marks
+ * @param assumption the version that was chosen, if the marks cannot be read
  */
 public record DeletionStart(long revision, long unixSeconds, Optional<String> assumption) {
   /** How readable objects were being deleted at some time. */
@@ -33,7 +33,7 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
   /** How far apart the writes of one tool usually are. */
   private static final long CLOSE_SECONDS_MAX = 2;
 
-  /** How long before its removal an encrypted object may have been marked. */
+  /** How long before its removal an opaque object may have been marked. */
   static final long MARK_SECONDS_MAX = 15 * 60;
 
   // What a deletion timestamp and a finalizer add to a value, with padding.
@@ -42,14 +42,9 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
 
   private static final int VERSIONS_MAX = 10_000;
   private static final int RELEASE_VERSIONS_MAX = 20;
-  private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
 
   DeletionStart(long revision, long unixSeconds) {
     this(revision, unixSeconds, Optional.empty());
-  }
-
-  static boolean isEncrypted(Bytes value) {
-    return value.startsWith(ENCRYPTED);
   }
 
   static boolean isMarked(ObjectFields object) {
@@ -98,28 +93,28 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
       long endSeconds,
       NavigableMap<Long, Neighbors> others) {
     DeletionStart start = new DeletionStart(end, endSeconds);
-    List<Timeline.Change> encrypted = new ArrayList<>();
+    List<Timeline.Change> opaque = new ArrayList<>();
     Iterator<Timeline.Change> changes =
         timeline
             .changes(key, end)
             .limit(VERSIONS_MAX)
             .filter(it -> it.kv().modRevision() < end)
             .iterator();
-    while (encrypted.size() < RELEASE_VERSIONS_MAX && changes.hasNext()) {
+    while (opaque.size() < RELEASE_VERSIONS_MAX && changes.hasNext()) {
       Timeline.Change change = changes.next();
-      if (isEncrypted(change.kv().value())) {
-        encrypted.add(change);
-      } else if (encrypted.isEmpty() && isMarked(change)) {
+      if (ObjectFields.of(change.kv().value()).isOpaque()) {
+        opaque.add(change);
+      } else if (opaque.isEmpty() && isMarked(change)) {
         start = new DeletionStart(change.kv().modRevision(), change.unixSeconds());
       } else {
         break;
       }
     }
-    return encrypted.isEmpty() ? start : start.orEncryptedMark(encrypted, others);
+    return opaque.isEmpty() ? start : start.orInferredMark(opaque, others);
   }
 
   /** Infers the marks from the times and sizes of {@code versions}, which are newest first. */
-  private DeletionStart orEncryptedMark(
+  private DeletionStart orInferredMark(
       List<Timeline.Change> versions, NavigableMap<Long, Neighbors> others) {
     KeyValue last = versions.get(0).kv();
     long written = versions.get(0).unixSeconds();
@@ -138,8 +133,11 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
       chosen = MARK_BYTES_MIN <= growth && growth <= MARK_BYTES_MAX ? 1 : 0;
     }
     String subject =
-        "%s is encrypted, and returns as it was written at revision %d"
-            .formatted(Values.line(last.key()), versions.get(chosen).kv().modRevision());
+        "%s %s, and returns as it was written at revision %d"
+            .formatted(
+                Values.line(last.key()),
+                ObjectFields.isEncrypted(last.value()) ? "is encrypted" : "cannot be decoded",
+                versions.get(chosen).kv().modRevision());
     if (chosen == 0) {
       subject += ", which is assumed to precede its deletion";
       return new DeletionStart(revision, unixSeconds, Optional.of(subject));
@@ -169,7 +167,8 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
   /** A container is marked by several writes, and a wrong choice would affect all its objects. */
   static BadPointException unknownFor(ObjectKey container) {
     return new BadPointException(
-        container.title() + " is encrypted; give a time before its deletion began");
+        container.title()
+            + " is encrypted or cannot be decoded; give a time before its deletion began");
   }
 
   /** The {@code last} revision of {@code copy}, unless all of the scope was deleted by then. */
@@ -181,7 +180,9 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
         return last;
       }
       if (scope.namespace().isPresent()
-          && copy.changes(key, last).limit(2).anyMatch(it -> isEncrypted(it.kv().value()))) {
+          && copy.changes(key, last)
+              .limit(2)
+              .anyMatch(it -> ObjectFields.of(it.kv().value()).isOpaque())) {
         throw unknownFor(scope.namespace().get().self());
       }
       List<Long> starts =

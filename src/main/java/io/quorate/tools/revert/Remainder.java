@@ -13,14 +13,19 @@ import java.util.List;
 public record Remainder(
     Bytes prefix,
     List<Deleted> deleted,
-    List<Overwritten> overwritten,
+    List<Single> singles,
     long managed,
     List<String> omissions) {
   /** The number of missing or terminating keys of a deletion, and at least one of their names. */
   public record Deleted(DeletionId id, long keys, List<Bytes> names) {}
 
-  /** A key that had its earlier value at {@code revision}, and the number of its writes since. */
-  public record Overwritten(Bytes key, long revision, long writes) {}
+  /**
+   * A key that had its earlier value at {@code revision}, and that no listed deletion restores.
+   *
+   * @param writes since then
+   * @param isDeleted whether it was deleted while its lease is alive, rather than overwritten
+   */
+  public record Single(Bytes key, long revision, long writes, boolean isDeleted) {}
 
   static Remainder none(List<String> omissions) {
     return new Remainder(Bytes.EMPTY, List.of(), List.of(), 0, omissions);

@@ -40,7 +40,7 @@ record Removal(
       String kind,
       String uid,
       String deletionTimestamp,
-      boolean isEncrypted,
+      boolean isOpaque,
       boolean mayBeMarked) {}
 
   static Removal of(String root, io.quorate.proto.own.Deletion found, long openUntil) {
@@ -55,12 +55,12 @@ record Removal(
         ObjectKey.of(root, key).filter(it -> keys == 1 && (!isForeign || it.isContainer()));
     String kind = object.map(it -> it.kind(fields)).orElse("");
     String timestamp = fields.text("metadata", "deletionTimestamp").intern();
-    boolean isEncrypted = DeletionStart.isEncrypted(last.value());
+    boolean isOpaque = fields.isOpaque();
     boolean isRecent =
         last.version() > 1 && found.getUnixSeconds() - written <= DeletionStart.MARK_SECONDS_MAX;
     boolean mayBeMarked =
         object.isPresent()
-            && (last.version() <= 0 || DeletionStart.isMarked(fields) || (isEncrypted && isRecent));
+            && (last.version() <= 0 || DeletionStart.isMarked(fields) || (isOpaque && isRecent));
     return new Removal(
         key,
         keys,
@@ -72,13 +72,7 @@ record Removal(
         found.getCreateRevision(),
         object,
         new LastWrite(
-            found.getModRevision(),
-            written,
-            kind,
-            fields.uid(),
-            timestamp,
-            isEncrypted,
-            mayBeMarked),
+            found.getModRevision(), written, kind, fields.uid(), timestamp, isOpaque, mayBeMarked),
         openUntil,
         new DeletionStart(found.getRevision(), found.getUnixSeconds()),
         object.map(it -> Routine.of(it, fields)).orElse(Routine.NO),
@@ -86,7 +80,7 @@ record Removal(
   }
 
   static boolean isObject(Bytes value, ObjectFields fields) {
-    return value.startsWith(Bytes.utf8("k8s")) || fields.has("kind") || fields.has("metadata");
+    return ObjectFields.hasMagic(value) || fields.has("kind") || fields.has("metadata");
   }
 
   Removal with(DeletionStart start, Routine routine, List<String> owners) {

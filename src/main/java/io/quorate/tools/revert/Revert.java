@@ -73,6 +73,8 @@ public final class Revert {
   private final Tally planned = new Tally();
   private boolean hasLeases;
   private long recreated;
+  private long undecoded;
+  private String firstUndecoded = "";
 
   /**
    * @param previewed the present state; a key that has changed since is not written
@@ -96,6 +98,11 @@ public final class Revert {
       warnings.add(
           "the undo history no longer has all pods and Jobs of that time;"
               + " recreate any that had no controller");
+    }
+    if (undecoded > 0) {
+      warnings.add(
+          "%d objects, such as %s, cannot be decoded; check afterwards that none is terminating"
+              .formatted(undecoded, firstUndecoded));
     }
     warnings.addAll(selection.warnings());
     List<String> shown = new ArrayList<>(losses());
@@ -126,6 +133,15 @@ public final class Revert {
         && selection.isDeletion()
         && isRecreated(step.past().orElseThrow(), step.present().orElseThrow())) {
       recreated++;
+    }
+    boolean isUndecoded =
+        Stream.concat(step.past().stream(), step.present().stream())
+            .anyMatch(
+                kv ->
+                    !ObjectFields.isEncrypted(kv.value())
+                        && ObjectFields.of(kv.value()).isOpaque());
+    if (isUndecoded && step.kind() != Step.Kind.LEFT_OUT && undecoded++ == 0) {
+      firstUndecoded = Values.line(step.key());
     }
     hasLeases |=
         step.kind() != Step.Kind.LEFT_OUT

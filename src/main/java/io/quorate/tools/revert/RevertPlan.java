@@ -97,7 +97,7 @@ final class RevertPlan {
     return exists ? Step.Kind.OVERWRITE : Step.Kind.RESTORE;
   }
 
-  private boolean lives(long lease) {
+  boolean lives(long lease) {
     if (livingLeases.size() >= LEASES_MAX) {
       livingLeases.clear();
     }

@@ -118,6 +118,10 @@ final class Selector {
         new Comparison.Undone(
             starts.keySet().stream().map(Removal::revision).collect(Collectors.toSet()),
             isPlain.or(objects::contains),
+            parts.stream()
+                .map(Selection.Part::past)
+                .filter(DeletedKeys.AtOnce.class::isInstance)
+                .toList(),
             Math.max(from, log.oldest()),
             chosen.stream().mapToLong(it -> it.start().revision()).summaryStatistics(),
             Math.min(to, log.present.revision()));
@@ -135,7 +139,7 @@ final class Selector {
 
   /** A deletion damages its dependents before it reaches them, as by failing a Job. */
   private void addStarts(Request request, Map<Removal, DeletionStart> starts) {
-    if (request.cause().last().isEncrypted() && request.cause().is(ObjectKey::isContainer)) {
+    if (request.cause().last().isOpaque() && request.cause().is(ObjectKey::isContainer)) {
       throw DeletionStart.unknownFor(request.cause().object().orElseThrow());
     }
     DeletionStart cause = log.exactStart(request.cause());
@@ -159,9 +163,12 @@ final class Selector {
     for (Map.Entry<Removal, DeletionStart> entry : starts.entrySet()) {
       Removal removal = entry.getKey();
       long before = Math.max(entry.getValue().revision() - 1, log.oldest());
-      KeyState atOnce =
-          new DeletedKeys.AtOnce(
-              cluster.at(before), cluster.at(removal.revision()), scope::contains);
+      Function<Interval, KeyState> atOnce =
+          keys ->
+              new DeletedKeys.AtOnce(
+                  cluster.at(before),
+                  cluster.at(removal.revision()),
+                  key -> keys.contains(key) && scope.contains(key));
       DeletedKeys into =
           isNamespace || (mayReadRoot && removal.object().isPresent()) ? objects : plain;
       boolean isAlone =
@@ -169,12 +176,17 @@ final class Selector {
       if (isAlone || (removal.names().isEmpty() && !isListed)) {
         // The log omits the keys with a lease that a revision has deleted with the others.
         Interval keys = scope.under(isAlone ? removal.application() : removal.key());
-        parts.add(new Selection.Part(atOnce, List.of(keys), Optional.empty()));
+        parts.add(new Selection.Part(atOnce.apply(keys), List.of(keys), Optional.empty()));
       } else if (removal.names().isEmpty()) {
-        atOnce.forEach(
-            scope.under(removal.key()),
-            Range.Parts.KEYS,
-            kv -> into.add(kv.key(), before, kv.version() == KeyState.LOST ? 0 : kv.modRevision()));
+        Interval keys = scope.under(removal.key());
+        atOnce
+            .apply(keys)
+            .forEach(
+                keys,
+                Range.Parts.KEYS,
+                kv ->
+                    into.add(
+                        kv.key(), before, kv.version() == KeyState.LOST ? 0 : kv.modRevision()));
       } else if (removal.created() <= before && before < removal.revision()) {
         removal.names().stream()
             .filter(scope::contains)

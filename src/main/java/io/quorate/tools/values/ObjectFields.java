@@ -3,29 +3,59 @@ package io.quorate.tools.values;
 import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a stored Kubernetes object, in protobuf or JSON, or of a part of one. Immutable.
+ * The fields of a stored Kubernetes object, or of a part of one. The object is in protobuf or JSON,
+ * and may be compressed. Immutable.
  */
 public final class ObjectFields {
+  /** How objects begin in protobuf, in a compressed frame, and in CBOR. */
+  private static final List<Bytes> MAGICS =
+      List.of(
+          KubernetesObject.MAGIC,
+          CompressedObject.MAGIC,
+          Bytes.wrap(HexFormat.of().parseHex("d9d9f7")));
+
+  private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
+
+  private static final ObjectFields OPAQUE = new ObjectFields(null);
+
   private final @Nullable Object tree;
 
   private ObjectFields(@Nullable Object tree) {
     this.tree = tree;
   }
 
-  /** Decodes {@code value}. Anything else, such as an encrypted value, has no fields. */
-  public static ObjectFields of(Bytes value) {
+  /** Decodes {@code stored}. Anything else, such as an encrypted value, has no fields. */
+  public static ObjectFields of(Bytes stored) {
+    Bytes value = CompressedObject.unwrap(stored);
     KubernetesObject object = KubernetesObject.read(value);
     if (object != null) {
       return new ObjectFields(object.fields());
     }
     boolean mayBeJson = !value.isEmpty() && value.at(0) == '{';
-    return new ObjectFields(mayBeJson ? Json.read(RawText.of(value.unsafeArray())) : null);
+    Object tree = mayBeJson ? Json.read(RawText.of(value.unsafeArray())) : null;
+    return tree == null && hasMagic(stored) ? OPAQUE : new ObjectFields(tree);
+  }
+
+  /** Whether kube-apiserver has encrypted {@code value}. */
+  public static boolean isEncrypted(Bytes value) {
+    return value.startsWith(ENCRYPTED);
+  }
+
+  /** Whether {@code value} begins as only an object of Kubernetes does. JSON has no such mark. */
+  public static boolean hasMagic(Bytes value) {
+    return isEncrypted(value) || MAGICS.stream().anyMatch(value::startsWith);
+  }
+
+  /** Whether it is an object that is encrypted, damaged or in an unknown format. */
+  public boolean isOpaque() {
+    return equals(OPAQUE);
   }
 
   private @Nullable Object at(String... path) {

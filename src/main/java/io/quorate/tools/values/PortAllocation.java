@@ -21,8 +21,15 @@ public final class PortAllocation {
 
   private PortAllocation() {}
 
-  /** {@code value} with {@code ports} marked; unchanged unless it is an allocation in protobuf. */
-  public static Bytes marking(Bytes value, Collection<Integer> ports) {
+  /** {@code stored} with {@code ports} marked; unchanged unless it is an allocation in protobuf. */
+  public static Bytes marking(Bytes stored, Collection<Integer> ports) {
+    Bytes value = CompressedObject.unwrap(stored);
+    Bytes marked = mark(value, ports);
+    // kube-apiserver always reads uncompressed objects too.
+    return marked.equals(value) ? stored : marked;
+  }
+
+  private static Bytes mark(Bytes value, Collection<Integer> ports) {
     KubernetesObject known = KubernetesObject.read(value);
     if (known == null || !known.type().equals("v1 RangeAllocation")) {
       return value;

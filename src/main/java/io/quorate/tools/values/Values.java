@@ -42,7 +42,7 @@ public final class Values {
 
   /** Shows {@code value} in the format that it has. */
   public static Decoded decode(Bytes value) {
-    return new Values(value).asItIs();
+    return new Values(CompressedObject.unwrap(value)).asItIs();
   }
 
   /**
@@ -51,7 +51,8 @@ public final class Values {
    * UTF-8, tabs and line feeds is unchanged: {@code text().equals(value.utf8())}.
    */
   public static Decoded decode(Bytes value, Format wanted) {
-    Values read = new Values(value);
+    boolean isRaw = wanted == Format.TEXT || wanted == Format.HEX;
+    Values read = new Values(isRaw ? value : CompressedObject.unwrap(value));
     return switch (wanted) {
       case TEXT -> read.asText(Format.TEXT, "text");
       case HEX -> read.asHex();
@@ -134,9 +135,10 @@ public final class Values {
     if (!isWhole) {
       lines.cut();
     }
+    Bytes object = CompressedObject.unwrap(bytes);
     boolean isSecret =
-        KubernetesObject.isSecret(bytes)
-            || (json instanceof Map<?, ?> fields
+        KubernetesObject.isSecret(object)
+            || ((object.equals(bytes) ? json : new Values(object).json) instanceof Map<?, ?> fields
                 && "v1".equals(fields.get("apiVersion"))
                 && "Secret".equals(fields.get("kind")));
     return new Decoded(format, description, lines.toString(), isSecret, lines.isCut());

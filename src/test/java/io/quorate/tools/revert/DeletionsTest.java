@@ -8,6 +8,7 @@ import io.quorate.client.Client;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.wire.ChannelSettings;
@@ -19,6 +20,8 @@ import io.quorate.embedded.QuorateOptions;
 import io.quorate.testkit.Scale;
 import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.inspect.VirtualTimes;
+import io.quorate.tools.values.CompressedObjects;
+import io.quorate.tools.values.ObjectFields;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -107,7 +111,7 @@ class DeletionsTest {
 
   private void mark(String path) {
     Bytes value = remember(path);
-    if (DeletionStart.isEncrypted(value)) {
+    if (ObjectFields.isEncrypted(value)) {
       putEncrypted(path, value.size() + 24);
     } else {
       String timestamp = ",\"deletionTimestamp\":\"%09d\"}}".formatted(present().revision());
@@ -412,13 +416,13 @@ class DeletionsTest {
     List<String> named =
         Stream.concat(
                 rest.deleted().stream().flatMap(it -> it.names().stream()),
-                rest.overwritten().stream().map(Remainder.Overwritten::key))
+                rest.singles().stream().map(Remainder.Single::key))
             .map(Bytes::utf8)
             .toList();
     assertThat(named).containsExactlyInAnyOrderElementsOf(differing(before, accident.beside));
 
     rest.deleted().forEach(it -> apply(it.id()));
-    for (Remainder.Overwritten it : rest.overwritten()) {
+    for (Remainder.Single it : rest.singles()) {
       apply(
           Selection.of(Scope.of(Interval.of(it.key())), cluster.at(it.revision()), present(), true),
           true);
@@ -496,6 +500,69 @@ class DeletionsTest {
     delete("secrets/a/tls", "secrets/b/tls");
 
     assertThat(undo(list("", "").get(0), lost)).contains("assumed to precede its deletion");
+  }
+
+  /** Marks and removes an object whose versions are stored in {@code encoding}. */
+  private void deleteEncoded(UnaryOperator<Bytes> encoding) {
+    install();
+    String path = "example.com/dbs/a/other";
+    Bytes key = Bytes.utf8(ROOT + path);
+    put(path, "Db", "");
+    Bytes live = encoding.apply(client.get(key).orElseThrow().value());
+    mark(path);
+    Bytes marked = encoding.apply(client.get(key).orElseThrow().value());
+    client.put(key, live);
+    lost.put(key.utf8(), live);
+    pass(600);
+    client.put(key, marked);
+    client.delete(key);
+    pass(1);
+  }
+
+  @Test
+  void restoresACompressedObjectAsItWasBeforeItsMark() {
+    deleteEncoded(CompressedObjects::deflated);
+
+    assertThat(undo(list("", "Db").get(0), lost)).isEmpty();
+  }
+
+  @Test
+  void namesAnObjectThatItCannotDecode() {
+    deleteEncoded(value -> CompressedObjects.frame(7, value));
+
+    assertThat(undo(list("", "").get(0), lost))
+        .contains("dbs/a/other cannot be decoded, and returns as", "none is terminating");
+  }
+
+  @Test
+  void namesTheDeletedKeysWhoseLeasesAreAlive() {
+    long alive = BlockingClient.await(client.async().leases().grant(Duration.ofHours(1)));
+    long ended = BlockingClient.await(client.async().leases().grant(Duration.ofHours(1)));
+    client.put("/app/config/a", "1");
+    client.put(Put.of("/app/config/leased", "1").withLease(alive));
+    client.put(Put.of("/app/services/early", "1").withLease(alive));
+    client.put(Put.of("/app/services/ended", "1").withLease(ended));
+    pass(600);
+    client.put(Put.of("/app/services/late", "1").withLease(alive));
+    Map<String, Bytes> before = contents();
+    client.delete("/app/services/early");
+    client.delete(Delete.of(Interval.prefix("/app/config/")));
+    client.delete(Delete.of(Interval.prefix("/app/services/")));
+    BlockingClient.await(client.async().leases().revoke(ended));
+    pass(1);
+
+    Selection chosen = apply(list("", "").get(0).id());
+    List<Remainder.Single> named = chosen.remainder().singles();
+    assertThat(chosen.remainderNow().get().singles()).isEqualTo(named);
+    assertThat(named)
+        .allMatch(Remainder.Single::isDeleted)
+        .extracting(it -> it.key().utf8())
+        .containsExactly("/app/services/early", "/app/services/late");
+    for (Remainder.Single it : named) {
+      Scope key = Scope.of(Interval.of(it.key()));
+      apply(Selection.of(key, cluster.at(it.revision()), present(), true), true);
+    }
+    assertThat(differing(before, before.keySet())).containsExactly("/app/services/ended");
   }
 
   @Test

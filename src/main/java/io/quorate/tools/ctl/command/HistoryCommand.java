@@ -35,8 +35,6 @@ final class HistoryCommand {
   /** The most bytes that follow the first one of a character in UTF-8. */
   private static final int CONTINUATION_BYTES_MAX = 3;
 
-  private static final ByteString KUBERNETES = ByteString.copyFromUtf8("k8s");
-
   private HistoryCommand() {}
 
   static Command command() {
@@ -149,14 +147,12 @@ final class HistoryCommand {
 
   private static String preview(ByteString value, Cells cells) {
     // These values all begin alike, and with bytes that say nothing to people.
-    if (!cells.isHex() && value.startsWith(KUBERNETES)) {
-      Decoded decoded = Values.decode(Bytes.wrap(value.toByteArray()));
-      if (decoded.format() == Format.KUBERNETES || decoded.format() == Format.ENCRYPTED) {
-        return "("
-            + decoded.description()
-            + (ObjectFields.of(Bytes.wrap(value.toByteArray())).isTerminating()
-                ? ", being deleted)"
-                : ")");
+    Bytes bytes = Bytes.wrap(value.toByteArray());
+    if (!cells.isHex() && ObjectFields.hasMagic(bytes)) {
+      Decoded decoded = Values.decode(bytes);
+      if (decoded.format() != Format.HEX && decoded.format() != Format.TEXT) {
+        String state = ObjectFields.of(bytes).isTerminating() ? ", being deleted" : "";
+        return "(" + decoded.description() + state + ")";
       }
     }
     if (value.size() <= PREVIEW_BYTES_MAX) {

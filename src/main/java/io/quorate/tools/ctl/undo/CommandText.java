@@ -43,8 +43,8 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
     return preview("--deletion=" + id);
   }
 
-  /** Previews the reversal of an overwrite. */
-  static String revert(Flags flags, Remainder.Overwritten key) {
+  /** Previews the return of one key to its earlier value. */
+  static String revert(Flags flags, Remainder.Single key) {
     return new CommandText(flags, List.of(RawText.of(key.key().unsafeArray())), List.of())
         .preview("--rev=" + key.revision(), "--exact");
   }

@@ -115,12 +115,13 @@ final class RevertOutput {
       List<Bytes> names = it.names().stream().limit(isShort ? REMAINDER_NAMES_MAX : limit).toList();
       remaining("deleted", it.keys(), names, text.revert(it.id()));
     }
-    for (Remainder.Overwritten it : rest.overwritten().stream().limit(items).toList()) {
-      remaining("overwritten", 1, List.of(it.key()), CommandText.revert(session.flags(), it));
+    for (Remainder.Single it : rest.singles().stream().limit(items).toList()) {
+      String how = it.isDeleted() ? "deleted" : "overwritten";
+      remaining(how, 1, List.of(it.key()), CommandText.revert(session.flags(), it));
     }
     long unlisted =
         rest.deleted().stream().skip(items).mapToLong(Remainder.Deleted::keys).sum()
-            + rest.overwritten().stream().skip(items).count();
+            + rest.singles().stream().skip(items).count();
     if (unlisted > 0) {
       out.line(
           isJson

@@ -26,7 +26,7 @@ export const Warnings = ({ lines, tone = 'warn' }) =>
   lines.map((line) => html`<${Banner} tone=${tone}><p>${sentence(line)}</p><//>`);
 
 /** What else differs from the state before a deletion, each with a link to its own preview. */
-export const Remainder = ({ prefix, deleted, overwritten, unlisted, managed, omissions }) => html`
+export const Remainder = ({ prefix, deleted, singles, unlisted, managed, omissions }) => html`
   ${deleted.map(({ deletion, keys, names }) => html`
     <${Banner} tone="warn">
       <p>
@@ -35,10 +35,11 @@ export const Remainder = ({ prefix, deleted, overwritten, unlisted, managed, omi
         <a href=${href('undo', { deletion, under: raw(prefix) || null })}>Open that deletion</a>
       </p>
     <//>`)}
-  ${overwritten.map(({ key, revision }) => html`
+  ${singles.map(({ key, revision, isDeleted }) => html`
     <${Banner} tone="warn">
       <p>
-        Also overwritten, and not part of this revert: ${key.text}.${' '}
+        Also ${isDeleted ? 'deleted' : 'overwritten'}, and not part of this revert:${' '}
+        ${key.text}.${' '}
         <a href=${href('keys', { prefix: raw(key), only: raw(key), point: revision, exact: '1' })}>
           Preview its earlier value
         </a>
