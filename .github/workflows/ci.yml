@@ -58,17 +58,13 @@ jobs:
         part:
           - artifacts
           - chaos
-          - chart
           - clients
           - console
           - etcd
           - java-client
-          - kubeadm
-          - kubeadm-takeover
           - kubernetes
           - load
           - member
-          - portability
           - seeded
           - simulation
           - soak
@@ -78,6 +74,40 @@ jobs:
           - unit
           - windows
     steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: ./.github/actions/ci-run
+        with:
+          arguments: full ${{ matrix.part }}
+
+  # Ubuntu has containerd 2, which cannot run without cgroups, and its programs lack translations.
+  full-in-debian:
+    name: .ci/run full ${{ matrix.part }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    container:
+      image: debian:12
+      # The parts create namespaces, and overlays in /tmp, which therefore cannot be one itself.
+      options: --privileged --init --volume /tmp
+    strategy:
+      fail-fast: false
+      matrix:
+        part:
+          - chart
+          - kubeadm
+          - kubeadm-takeover
+          - portability
+    steps:
+      # Without Git, the checkout would not be a repository. Its folder belongs to the runner's user.
+      - name: Install the programs that the runner has
+        run: |
+          apt-get update
+          DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+            bzip2 ca-certificates curl git maven openjdk-17-jdk-headless openssl procps python3 \
+            sudo unzip xz-utils zstd
+          git config --system safe.directory '*'
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0

@@ -58,7 +58,7 @@ jobs:
         with:
           go-version-file: compat/etcd/go.mod
           cache: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: .ci/release/install
@@ -72,7 +72,7 @@ jobs:
           echo "registry=$QUORATE_REGISTRY" >> "$GITHUB_OUTPUT"
           export QUORATE_REGISTRY QUORATE_JDK=$JAVA_HOME
           JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64 .ci/release/build "$TAG"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ github.event_name == 'push' && 'release' || 'rehearsal' }}
           path: target/release
@@ -81,7 +81,7 @@ jobs:
           retention-days: ${{ github.event_name == 'push' && 14 || 1 }}
           overwrite: true
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: logs
           path: |
@@ -98,10 +98,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: ${{ github.event_name == 'push' && 'release' || 'rehearsal' }}
           path: target/release
@@ -120,7 +120,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           name: release
           path: target/release

@@ -20,11 +20,11 @@ runs:
       with:
         go-version-file: compat/etcd/go.mod
         cache: false
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     # The caches of the setup actions do not reach root's home.
-    - uses: actions/cache@v4
+    - uses: actions/cache@v5
       with:
         path: ${{ runner.temp }}/cache
         key: ci-run-${{ inputs.arguments || 'gate' }}-${{ hashFiles('pom.xml', 'compat/*/go.sum') }}
@@ -49,7 +49,7 @@ runs:
         sudo rm -rf "$RUNNER_TEMP/cache/.m2/repository/io/quorate"
         sudo chown -R "$(id -u)" "$RUNNER_TEMP/cache"
     - if: failure()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v6
       with:
         name: reports-${{ inputs.arguments || 'gate' }}
         path: |
