@@ -109,6 +109,15 @@ class LauncherSettingsTest extends LauncherTree {
         .isEqualTo(new Run(1, "", "quorate: " + file + ": \"" + line + why));
   }
 
+  @ParameterizedTest
+  @CsvSource({"26, InitiatingHeapOccupancyPercent", "27, G1IHOP"})
+  void markingThresholdHasTheNameThatItsJavaKnows(String version, String name) throws Exception {
+    makeJar();
+    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", version).toString()), "serve"))
+        .filteredOn(flag -> flag.matches(".*(IHOP|HeapOccupancy).*"))
+        .containsExactly("-XX:" + name + "=75");
+  }
+
   @Test
   void initialHeapIsAtMostTheMaximumHeap() throws Exception {
     makeJar();
@@ -185,6 +194,8 @@ class LauncherSettingsTest extends LauncherTree {
     "0::/a.slice/q.service, a.slice/q.service/memory.max",
     "0::/a.slice/q.service, a.slice/memory.max",
     "0::/, memory.max",
+    "0::/a.slice/q.service, a.slice/q.service/memory.high",
+    "0::/a.slice/q.service, a.slice/memory.high",
     "'4:cpu,memory:/a.slice/q.service', memory/a.slice/q.service/memory.limit_in_bytes",
     "4:memory:/docker/unseen, memory/memory.limit_in_bytes"
   })
