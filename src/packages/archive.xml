@@ -29,6 +29,20 @@
         <include>README.md</include>
         <include>SECURITY.md</include>
       </includes>
+      <excludes>
+        <exclude>conf/monitoring/alerts.yml</exclude>
+        <exclude>conf/monitoring/dashboard.json</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+    </fileSet>
+    <!-- In a checkout, conf/monitoring has links to these. -->
+    <fileSet>
+      <directory>k8s/chart/files</directory>
+      <outputDirectory>conf/monitoring</outputDirectory>
+      <includes>
+        <include>alerts.yml</include>
+        <include>dashboard.json</include>
+      </includes>
       <fileMode>0644</fileMode>
     </fileSet>
     <!-- Without the CDS archives, which are valid only for the JVM that wrote them. -->

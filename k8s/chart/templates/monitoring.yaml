@@ -1,4 +1,4 @@
-{{- /* The rules and the dashboard in files/ are links to those in conf/monitoring. */ -}}
+{{- /* conf/monitoring links to the rules and the dashboard in files/, since Flux omits links. */ -}}
 {{- $name := include "quorate.name" . }}
 {{- $metrics := .Values.metrics }}
 {{- $job := print "quorate-etcd-" $name }}

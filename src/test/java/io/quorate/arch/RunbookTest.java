@@ -21,7 +21,7 @@ class RunbookTest {
   private static final Path SOURCES = Path.of("src/main/java/io/quorate");
   private static final Path MESSAGES = Path.of("docs/operate/log-messages.md");
   private static final Path RUNBOOK = Path.of("docs/operate/runbook.md");
-  private static final Path ALERTS = Path.of("conf/monitoring/alerts.yml");
+  private static final Path ALERTS = Path.of("k8s/chart/files/alerts.yml");
 
   /** The folders that are no part of a member. */
   private static final Set<String> ELSEWHERE =
