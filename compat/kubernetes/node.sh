@@ -11,9 +11,9 @@
 # All processes and mounts end with the script. The logs and the volumes are in $NODE, which is
 # deleted if the script succeeds.
 #
-# Needs root, apt-get with package lists, ip, openssl, Python, and the programs of Kubernetes on the
-# PATH or in QUORATE_KUBERNETES. Resource limits and network policies are not enforced. There is no
-# kube-proxy: the name of a service resolves to its endpoints.
+# Needs root, apt-get with package lists that have containerd 1, ip, openssl, Python, and the
+# programs of Kubernetes on the PATH or in QUORATE_KUBERNETES. Resource limits and network policies
+# are not enforced. There is no kube-proxy: the name of a service resolves to its endpoints.
 
 node_sources=$(realpath "$(dirname "${BASH_SOURCE[0]}")")
 node_image=localhost/busybox:1
@@ -56,6 +56,8 @@ node_enter() {
   # Unpacked, so that they start no service.
   env -C "$NODE" apt-get -qq -o APT::Sandbox::User=root download \
     busybox-static containerd containernetworking-plugins runc
+  [[ $(dpkg-deb --field "$NODE"/containerd_*.deb Version) = 1.* ]] \
+    || fail "only containerd 1 runs without cgroups; use Debian 12"
   for name in "$NODE"/*.deb; do dpkg-deb -x "$name" "$NODE/programs"; done
   unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY
   export NODE KUBECONFIG=$NODE/kubeconfig KUBECACHEDIR=$NODE/cache HELM_CACHE_HOME=$NODE/cache
@@ -209,16 +211,20 @@ END
     --node-ip $node_address --root-dir "$NODE/kubelet" --cert-dir "$NODE/kubelet/pki"
 }
 
+# The storage class $1, with the binding mode $2 and $3 volumes. The class "local" is the default.
 # Each volume serves one claim, and keeps its files in $NODE/volumes/NAME after that.
 node_storage() {
   local name
   cat << END
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
-metadata: {name: local, annotations: {storageclass.kubernetes.io/is-default-class: "true"}}
+metadata:
+  name: $1
+  annotations: {storageclass.kubernetes.io/is-default-class: "$([ "$1" != local ] || echo true)"}
 provisioner: kubernetes.io/no-provisioner
+volumeBindingMode: $2
 END
-  for name in $(seq -f volume-%g $node_volumes); do
+  for name in $(seq -f "$1-%g" "$3"); do
     mkdir -p "$NODE/volumes/$name"
     cat << END
 ---
@@ -226,7 +232,7 @@ apiVersion: v1
 kind: PersistentVolume
 metadata: {name: $name}
 spec:
-  storageClassName: local
+  storageClassName: $1
   accessModes: [ReadWriteOnce]
   capacity: {storage: 32Gi}
   local: {path: $NODE/volumes/$name}
@@ -246,7 +252,7 @@ node_start() {
   await busybox wget -O - http://127.0.0.1:2379/health
   node_start_control_plane "${@:2}"
   node_start_kubelet
-  node_storage | kubectl create -f - > /dev/null
+  node_storage local Immediate $node_volumes | kubectl create -f - > /dev/null
   await kubectl wait node/node --for condition=Ready
   await kubectl get serviceaccount/default configmap/kube-root-ca.crt
 }

@@ -106,10 +106,6 @@ spec:
                   fieldPath: metadata.namespace
             - name: POD_HOST
               value: $(POD_NAME).quorate-peers.$(POD_NAMESPACE).svc
-            # A quarter of the memory limit. The rest is for immutable memtables, buffers, classes
-            # and code. Pages that LMDB maps are cache, which the kernel can reclaim.
-            - name: QUORATE_HEAP
-              value: 512m
             # A core dump would fill the volume. The crash report of the JVM is small.
             - name: QUORATE_JAVA_OPTS
               value: -XX:-CreateCoredumpOnCrash
@@ -151,8 +147,14 @@ spec:
               cpu: 500m
               memory: 1Gi
             # No CPU limit, since a throttled member misses heartbeats.
+            # The heap is a quarter of the memory limit. The rest is for immutable memtables,
+            # buffers, classes and code. Pages that LMDB maps are cache, which the kernel reclaims.
             limits:
               memory: 2Gi
+          # The heap cannot change while the member runs.
+          resizePolicy:
+            - resourceName: memory
+              restartPolicy: RestartContainer
           securityContext:
             allowPrivilegeEscalation: false
             privileged: false

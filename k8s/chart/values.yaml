@@ -87,11 +87,24 @@ backup:
   baseEvery: ""
   # With target, endpoint, key, credentials and optionally region. NAME-backup if empty.
   existingSecret: ""
-  # An account with a web identity, which replaces the credentials in the secret.
+  # An account with a web identity or EKS Pod Identity, instead of the credentials in the secret.
   serviceAccountName: ""
+  # Flags of "quorate utl backup", and variables. Each replaces the chart's own of the same name.
+  extraArgs: []
+  extraEnvVars: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  resources:
+    requests:
+      cpu: 100m
+      memory: 512Mi
+    limits:
+      memory: 1Gi
+  # A backup that takes longer is stopped.
+  activeDeadlineSeconds: 3600
 
 # Backups to a volume instead, without encryption. Nothing restores them automatically.
-# backup.keepFor and backup.baseEvery also apply to them.
+# The values of backup also apply to them, except for enabled and existingSecret.
 disasterRecovery:
   enabled: false
   # backup.schedule and backup.keep if empty.
@@ -164,7 +177,8 @@ networkPolicy:
   ingressNSPodMatchLabels: {}
   extraIngress: []
 
-# For all pods, including those of jobs. On OpenShift, set the three ids to null.
+# For all pods, including those of jobs. On OpenShift, ids of 65532 are omitted; see
+# docs/operate/helm.md#openshift.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532

@@ -80,7 +80,12 @@ annotations:
 {{- include "quorate.mebibytes" (((.Values.resources).limits).memory | default 0) -}}
 {{- end -}}
 
-{{/* A quarter of the memory limit, from 64 MiB to 2 GiB. */}}
+{{/* Not empty if the launcher derives the heap at each start, from the limit that applies then. */}}
+{{- define "quorate.derivesHeap" -}}
+{{- if and (not .Values.heap) (include "quorate.memoryLimit" . | int64) }}true{{ end -}}
+{{- end -}}
+
+{{/* As in the launcher, a quarter of the memory limit, from 64 MiB to 2 GiB. */}}
 {{- define "quorate.heap" -}}
 {{- $limit := include "quorate.memoryLimit" . | int64 | default 2048 -}}
 {{- .Values.heap | default (printf "%dm" (div $limit 4 | min 2048 | max 64)) -}}
@@ -180,6 +185,33 @@ securityContext:
     drop: [ALL]
 {{- end -}}
 
+{{/*
+In JSON. OpenShift assigns the ids from the range of the namespace, and refuses others, so the
+defaults are omitted there. Members that it has admitted with them keep them, since they own files.
+*/}}
+{{- define "quorate.podSecurityContext" -}}
+{{- $context := .Values.podSecurityContext | default dict -}}
+{{- $mode := (((.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" -}}
+{{- if or (eq $mode "force") (and (eq $mode "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1")) -}}
+{{- $admitted := dict -}}
+{{- if eq $mode "auto" -}}
+{{- $name := include "quorate.name" . -}}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace $name -}}
+{{- if or (dig "status" "replicas" 0 .) (not .spec.replicas) }}{{ $admitted = .spec.template }}{{ end -}}
+{{- else -}}
+{{- /* While its volumes grow, the pods run without a StatefulSet. */ -}}
+{{- $admitted = lookup "v1" "Pod" .Release.Namespace (print $name "-0") -}}
+{{- end -}}
+{{- end -}}
+{{- range $id := list "runAsUser" "runAsGroup" "fsGroup" -}}
+{{- if and (eq (get $context $id | int64) 65532) (ne (dig "spec" "securityContext" $id 0 $admitted | int64) 65532) -}}
+{{- $context = omit $context $id -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- toJson $context -}}
+{{- end -}}
+
 {{/* What all pods have in common. */}}
 {{- define "quorate.pod" -}}
 enableServiceLinks: false
@@ -194,6 +226,28 @@ imagePullSecrets:
 {{- with get $.Values $key }}
 {{ $key }}: {{ toJson . }}
 {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/*
+The entries of a container's env. Takes the chart's variables in YAML, and the user's, which replace
+those of the same name, since server-side apply refuses duplicates.
+*/}}
+{{- define "quorate.env" -}}
+{{- $names := list }}
+{{- range last . }}{{ $names = append $names .name }}{{ end }}
+{{- range first . | fromYamlArray }}
+{{- if not (has .name $names) }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+{{- range last . }}
+{{- $variable := deepCopy . }}
+{{- /* The API server takes only strings, and Helm would print a large number as 1e+06. */}}
+{{- if not (or (kindIs "invalid" .value) (kindIs "string" .value)) }}
+{{- $_ := set $variable "value" (toJson .value) }}
+{{- end }}
+- {{ toJson $variable }}
 {{- end }}
 {{- end -}}
 
@@ -226,7 +280,7 @@ imagePullSecrets:
 restartPolicy: Never
 automountServiceAccountToken: false
 {{ include "quorate.pod" $ }}
-securityContext: {{ toJson $.Values.podSecurityContext }}
+securityContext: {{ include "quorate.podSecurityContext" $ }}
 containers:
   - name: {{ index . 1 }}
     {{- include "quorate.container" $ | nindent 4 }}

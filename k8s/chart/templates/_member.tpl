@@ -41,7 +41,7 @@ spec:
       labelSelector:
         matchLabels: {{ toJson $selector }}
     {{- end }}
-  securityContext: {{ merge (dict "fsGroupChangePolicy" "OnRootMismatch") (.Values.podSecurityContext | default dict) | toJson }}
+  securityContext: {{ merge (dict "fsGroupChangePolicy" "OnRootMismatch") (include "quorate.podSecurityContext" . | fromJson) | toJson }}
   {{- if or $start.enabled .Values.initContainers }}
   initContainers:
     {{- range .Values.initContainers }}
@@ -114,30 +114,7 @@ spec:
         - --auto-compaction-retention={{ kindIs "string" $retention | ternary $retention (int64 $retention) }}
         - --quota-backend-bytes={{ include "quorate.quota" . }}
       env:
-        - name: POD_NAME
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.name
-        - name: POD_NAMESPACE
-          valueFrom:
-            fieldRef:
-              fieldPath: metadata.namespace
-        - name: POD_HOST
-          value: $(POD_NAME).{{ $name }}-peers.$(POD_NAMESPACE).svc
-        - name: QUORATE_HEAP
-          value: {{ include "quorate.heap" . }}
-        {{- if not (toJson .Values.extraEnvVars | contains "\"QUORATE_JAVA_OPTS\"") }}
-        - name: QUORATE_JAVA_OPTS
-          value: -XX:-CreateCoredumpOnCrash
-        {{- end }}
-        {{- range .Values.extraEnvVars }}
-        {{- $variable := deepCopy . }}
-        {{- /* The API server takes only strings, and Helm would print a large number as 1e+06. */}}
-        {{- if not (or (kindIs "invalid" .value) (kindIs "string" .value)) }}
-        {{- $_ := set $variable "value" (toJson .value) }}
-        {{- end }}
-        - {{ toJson $variable }}
-        {{- end }}
+        {{- include "quorate.env" (list (include "quorate.memberVariables" .) .Values.extraEnvVars) | trim | nindent 8 }}
       ports:
         - {name: client, containerPort: 2379}
         - {name: peer, containerPort: 2380}
@@ -159,6 +136,11 @@ spec:
         timeoutSeconds: 5
         failureThreshold: 3
       resources: {{ toJson .Values.resources }}
+      {{- /* Earlier versions drop the field, which Argo CD would report as a difference. */}}
+      {{- if and (include "quorate.derivesHeap" .) (semverCompare ">=1.33.0-0" .Capabilities.KubeVersion.Version) }}
+      resizePolicy:
+        - {resourceName: memory, restartPolicy: RestartContainer}
+      {{- end }}
       volumeMounts:
         - {name: data, mountPath: /var/lib/quorate}
         - {name: tmp, mountPath: /tmp}
@@ -190,4 +172,23 @@ spec:
     {{- range .Values.extraVolumes }}
     - {{ toJson . }}
     {{- end }}
+{{- end -}}
+
+{{- define "quorate.memberVariables" -}}
+- name: POD_NAME
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.name
+- name: POD_NAMESPACE
+  valueFrom:
+    fieldRef:
+      fieldPath: metadata.namespace
+- name: POD_HOST
+  value: $(POD_NAME).{{ include "quorate.name" . }}-peers.$(POD_NAMESPACE).svc
+{{- if not (include "quorate.derivesHeap" .) }}
+- name: QUORATE_HEAP
+  value: {{ include "quorate.heap" . }}
+{{- end }}
+- name: QUORATE_JAVA_OPTS
+  value: -XX:-CreateCoredumpOnCrash
 {{- end -}}

@@ -6,6 +6,7 @@
 {{- $recovery := .Values.disasterRecovery | default dict }}
 {{- $cronjob := $recovery.enabled | default false | ternary ($recovery.cronjob | default dict) dict }}
 {{- $pvc := $recovery.pvc | default dict }}
+{{- $claim := $pvc.existingClaim | default (print $name "-backup") }}
 {{- if and $recovery.enabled (not $pvc.existingClaim) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -27,6 +28,21 @@ spec:
     requests:
       storage: {{ $pvc.size | default .Values.persistence.size }}
 {{- end }}
+{{- if and $recovery.enabled (ne (lookup "v1" "PersistentVolumeClaim" .Release.Namespace $claim | dig "status" "phase" "") "Bound") }}
+---
+{{- $pod := include "quorate.bindPod" (list . $claim) }}
+# Most storage classes bind a claim only for a pod. Helm, Flux and Argo CD wait for the claim before
+# they run any hook, so this job cannot be one. It takes no backup: that of a new, empty cluster
+# would become the latest on a claim that was kept.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- /* A job can neither change nor run again, so it needs another name for both. */}}
+  {{- include "quorate.metadata" (list . (print "-bind-" (print $pod .Release.Revision | sha256sum | trunc 8))) | nindent 2 }}
+spec:
+  template:
+    {{- nindent 4 $pod }}
+{{- end }}
 {{- if or $backup.enabled $recovery.enabled }}
 ---
 apiVersion: batch/v1
@@ -45,7 +61,7 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
-      activeDeadlineSeconds: 3600
+      activeDeadlineSeconds: {{ $backup.activeDeadlineSeconds | default 3600 | int64 }}
       template:
         metadata:
           labels: {{ include "quorate.jobLabels" (list . "backup") }}
@@ -56,52 +72,28 @@ spec:
           {{- end }}
           automountServiceAccountToken: false
           {{- include "quorate.pod" . | nindent 10 }}
-          securityContext: {{ toJson .Values.podSecurityContext }}
+          securityContext: {{ include "quorate.podSecurityContext" . }}
           containers:
             - name: backup
               {{- include "quorate.container" . | nindent 14 }}
               args:
                 - utl
                 - backup
-                {{- if $recovery.enabled }}
-                - --target=/snapshots
-                {{- else }}
-                - --target=$(TARGET)
-                - --s3-endpoint=$(ENDPOINT)
-                {{- if not $backup.serviceAccountName }}
-                - --s3-credentials-file=/etc/quorate/backup/credentials
+                {{- $flags := regexReplaceAll "=.*" (join "\n" $backup.extraArgs) "" | splitList "\n" }}
+                {{- range include "quorate.backupFlags" . | fromYamlArray }}
+                {{- if not (has (splitList "=" . | first) $flags) }}
+                - {{ quote . }}
                 {{- end }}
-                - --encryption-key-file=/etc/quorate/backup/key
                 {{- end }}
-                - --keep={{ $cronjob.snapshotHistoryLimit | default $backup.keep | int64 }}
-                {{- /* The number 0 is a setting; the values of earlier releases have none. */}}
-                {{- with list $backup.keepFor | join "" }}
-                - --keep-for={{ . }}
+                {{- range $backup.extraArgs }}
+                - {{ quote . }}
                 {{- end }}
-                {{- with $backup.baseEvery }}
-                - --base-every={{ . }}
-                {{- end }}
-                {{- include "quorate.connect" . | nindent 16 }}
-              {{- if or $backup.enabled .Values.auth.rbac.create }}
+              {{- with include "quorate.env" (list (include "quorate.backupVariables" .) $backup.extraEnvVars) }}
               env:
+                {{- trim . | nindent 16 }}
               {{- end }}
-                {{- if $backup.enabled }}
-                - name: TARGET
-                  valueFrom:
-                    secretKeyRef: {name: {{ $secret }}, key: target}
-                - name: ENDPOINT
-                  valueFrom:
-                    secretKeyRef: {name: {{ $secret }}, key: endpoint}
-                - name: AWS_REGION
-                  valueFrom:
-                    secretKeyRef: {name: {{ $secret }}, key: region, optional: true}
-                {{- end }}
-                {{- if .Values.auth.rbac.create }}
-                {{- include "quorate.login" . | nindent 16 }}
-                {{- end }}
-              resources:
-                requests: {cpu: 100m, memory: 512Mi}
-                limits: {memory: 1Gi}
+              {{- /* The values of earlier releases have none. */}}
+              resources: {{ $backup.resources | default (fromYaml "{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 1Gi}}") | toJson }}
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
                 {{- if $recovery.enabled }}
@@ -112,6 +104,9 @@ spec:
                 {{- if $tls }}
                 - {name: user-tls, mountPath: /etc/quorate/user-tls, readOnly: true}
                 {{- end }}
+                {{- range $backup.extraVolumeMounts }}
+                - {{ toJson . }}
+                {{- end }}
           volumes:
             - name: tmp
               emptyDir:
@@ -120,7 +115,7 @@ spec:
             {{- if $recovery.enabled }}
             - name: snapshots
               persistentVolumeClaim:
-                claimName: {{ $pvc.existingClaim | default (print $name "-backup") | quote }}
+                claimName: {{ quote $claim }}
             {{- else }}
             - name: backup
               secret:
@@ -130,4 +125,84 @@ spec:
             {{- if $tls }}
             {{- include "quorate.tlsVolume" (list . "user") | nindent 12 }}
             {{- end }}
+            {{- range $backup.extraVolumes }}
+            - {{ toJson . }}
+            {{- end }}
+{{- end }}
+
+{{- define "quorate.backupFlags" -}}
+{{- $backup := .Values.backup }}
+{{- $recovery := .Values.disasterRecovery | default dict }}
+{{- if $recovery.enabled }}
+- --target=/snapshots
+{{- else }}
+- --target=$(TARGET)
+- --s3-endpoint=$(ENDPOINT)
+{{- if $backup.serviceAccountName }}
+{{- /* For EKS Pod Identity. A web identity takes precedence. */}}
+- --s3-metadata-service
+{{- else }}
+- --s3-credentials-file=/etc/quorate/backup/credentials
+{{- end }}
+- --encryption-key-file=/etc/quorate/backup/key
+{{- end }}
+- --keep={{ and $recovery.enabled ($recovery.cronjob).snapshotHistoryLimit | default $backup.keep | int64 }}
+{{- /* The number 0 is a setting; the values of earlier releases have none. */}}
+{{- with list $backup.keepFor | join "" }}
+- --keep-for={{ . }}
+{{- end }}
+{{- with $backup.baseEvery }}
+- --base-every={{ . }}
+{{- end }}
+{{ include "quorate.connect" . }}
+{{- end }}
+
+{{- define "quorate.backupVariables" -}}
+{{- $backup := .Values.backup }}
+{{- $secret := $backup.existingSecret | default (print (include "quorate.name" .) "-backup") | quote }}
+{{- if $backup.enabled }}
+- name: TARGET
+  valueFrom:
+    secretKeyRef: {name: {{ $secret }}, key: target}
+- name: ENDPOINT
+  valueFrom:
+    secretKeyRef: {name: {{ $secret }}, key: endpoint}
+- name: AWS_REGION
+  valueFrom:
+    secretKeyRef: {name: {{ $secret }}, key: region, optional: true}
+{{- if $backup.serviceAccountName }}
+{{- /* An account without an identity must not get the role of the node. */}}
+- name: AWS_EC2_METADATA_DISABLED
+  value: "true"
+{{- end }}
+{{- end }}
+{{- if .Values.auth.rbac.create }}
+{{ include "quorate.login" . }}
+{{- end }}
+{{- end }}
+
+{{- /*
+Takes the context and the claim. No container mounts the volume, so the pod does not wait for it
+while another node has it attached.
+*/}}
+{{- define "quorate.bindPod" -}}
+{{- $ := first . -}}
+metadata:
+  labels: {{ include "quorate.jobLabels" (list $ "bind") }}
+spec:
+  restartPolicy: Never
+  automountServiceAccountToken: false
+  {{- include "quorate.pod" $ | nindent 2 }}
+  securityContext: {{ include "quorate.podSecurityContext" $ }}
+  containers:
+    - name: bind
+      {{- include "quorate.container" $ | nindent 6 }}
+      command: ["true"]
+      resources:
+        requests: {cpu: 100m, memory: 128Mi}
+        limits: {memory: 512Mi}
+  volumes:
+    - name: snapshots
+      persistentVolumeClaim:
+        claimName: {{ last . | quote }}
 {{- end }}

@@ -78,7 +78,7 @@ spec:
   serviceAccountName: {{ include "quorate.name" $ }}-secrets
   automountServiceAccountToken: true
   {{- include "quorate.pod" $ | nindent 2 }}
-  securityContext: {{ toJson $.Values.podSecurityContext }}
+  securityContext: {{ include "quorate.podSecurityContext" $ }}
   containers:
     - name: secrets
       {{- include "quorate.container" $ | nindent 6 }}

@@ -103,7 +103,7 @@ final class ApiServer implements AutoCloseable {
     for (String kind : List.of("Issuer", "Certificate", "ServiceMonitor", "PrometheusRule")) {
       String group =
           kind.matches("Issuer|Certificate") ? "cert-manager.io" : "monitoring.coreos.com";
-      all.append(DEFINITION.formatted(kind.toLowerCase(Locale.ROOT) + "s", group, kind));
+      all.append(definition(kind, group));
     }
     Path file = Files.writeString(helm.home().resolve("definitions.yaml"), all);
     passed(helm.run("kubectl", "create", "-f", file.toString()));
@@ -114,6 +114,11 @@ final class ApiServer implements AutoCloseable {
                 helm.run("kubectl", "get", "issuers,certificates,servicemonitors,prometheusrules")
                         .exit()
                     == 0);
+  }
+
+  /** A CustomResourceDefinition of the version v1. */
+  static String definition(String kind, String group) {
+    return DEFINITION.formatted(kind.toLowerCase(Locale.ROOT) + "s", group, kind);
   }
 
   @Override

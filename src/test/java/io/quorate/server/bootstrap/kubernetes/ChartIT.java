@@ -365,11 +365,10 @@ class ChartIT {
   }
 
   private void setReady(int ordinal, boolean isReady) {
-    String patch =
-        "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"%s\"}]}}"
-            .formatted(isReady ? "True" : "False");
-    passed(
-        run("kubectl", "patch", "pod/a-quorate-" + ordinal, "--subresource=status", "-p", patch));
+    patchStatus(
+        "pod/a-quorate-" + ordinal,
+        "{\"conditions\":[{\"type\":\"Ready\",\"status\":\"%s\"}]}"
+            .formatted(isReady ? "True" : "False"));
   }
 
   @Test
@@ -377,6 +376,61 @@ class ChartIT {
     String backup = "--set=backup.enabled=true";
     passed(helm("install", "a", CHART, backup, PASSWORD, "--set=auth.rbac.existingSecret=s"));
     assertThat(failed(helm("upgrade", "a", CHART, backup))).contains("the backups log in");
+  }
+
+  @Test
+  void jobUsesTheClaimOfBackupsUntilItIsBound() throws IOException {
+    String backup = "--set=disasterRecovery.enabled=true";
+    passed(helm("install", "a", CHART, backup));
+    Node first = Node.only(get("jobs"), "Job");
+    Node pod = first.at("spec", "template", "spec");
+    assertThat(pod.at("volumes").text()).contains("claimName=a-quorate-backup");
+    assertThat(Containers.container(pod).items("volumeMounts")).isEmpty();
+    passed(helm("upgrade", "a", CHART, backup));
+    assertThat(Node.only(get("jobs"), "Job").name()).isNotEqualTo(first.name());
+
+    patchStatus("pvc/a-quorate-backup", "{\"phase\": \"Bound\"}");
+    passed(helm("upgrade", "a", CHART, backup));
+    assertThat(get("jobs")).isEmpty();
+
+    // Without a cluster, the job is always there, and must not change under its name.
+    passed(apply(rendered(backup + ",tls.mode=none")));
+    passed(apply(rendered(backup + ",tls.mode=none,image.tag=next")));
+  }
+
+  private void patchStatus(String object, String status) {
+    passed(
+        run(
+            "kubectl",
+            "patch",
+            object,
+            "--subresource=status",
+            "-p",
+            "{\"status\": " + status + "}"));
+  }
+
+  @Test
+  void onlyMembersThatOpenShiftHasAdmittedKeepTheirIds() throws IOException {
+    passed(helm("install", "admitted", CHART));
+    patchStatus("statefulset/admitted-quorate", "{\"replicas\": 3}");
+    passed(helm("install", "refused", CHART));
+    passed(helm("install", "stopped", CHART, "--set=replicaCount=0"));
+    passed(apply(ApiServer.definition("Constraint", "security.openshift.io")));
+    try {
+      Awaitility.await("the API of OpenShift")
+          .atMost(Helm.WITHIN)
+          .until(() -> run("kubectl", "get", "constraints").exit() == 0);
+      for (String release : List.of("admitted", "refused", "stopped", "new")) {
+        passed(helm("upgrade", "--install", release, CHART, "--set=replicaCount=3"));
+      }
+    } finally {
+      passed(run("kubectl", "delete", "crd/constraints.security.openshift.io"));
+    }
+    assertThat(get("statefulsets"))
+        .hasSize(4)
+        .filteredOn(set -> set.at("spec").text().contains("=65532"))
+        .map(Node::name)
+        .containsExactly("admitted-quorate", "stopped-quorate");
   }
 
   @Test

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +29,9 @@ class ChartRenderingIT {
   private static final String ONLY_FOR_HELM =
       ".*\\.metadata\\.(labels|annotations).*/(instance|managed-by|origin|template)"
           + "|(?!Service/)[^.]*\\.metadata\\.labels.*/name";
+
+  private static final String RESIZES = "--kube-version=1.33.0";
+  private static final String OPENSHIFT = "--api-versions=security.openshift.io/v1";
 
   private Helm helm;
 
@@ -58,7 +63,9 @@ class ChartRenderingIT {
         "persistence.size=16Gi,quotaBackendBytes=4026531840,tls.mode=certManager,"
             + "backup.enabled=true,metrics.enabled=true,replicaCount=";
     Map<String, String> chart =
-        leaves(helm.template("--namespace=quorate", "--skip-tests", "--set", values + members));
+        leaves(
+            helm.template(
+                "--namespace=quorate", RESIZES, "--skip-tests", "--set", values + members));
     assertThat(expected).hasSizeGreaterThan(300);
     assertThat(chart).containsExactlyInAnyOrderEntriesOf(expected);
   }
@@ -136,21 +143,41 @@ class ChartRenderingIT {
 
   @ParameterizedTest
   @CsvSource({
-    "17Gi, 2Gi, 4096, 512m",
-    "10Gi, 1Gi, 4096, 256m",
-    "8Gi, 1.5G, 4096, 357m",
-    "1Gi, 128Mi, 4096, 64m",
-    "200Mi, null, 4096, 512m",
-    "24Gi, 1Pi, 5888, 2048m",
-    "1Ti, 64Gi, 8192, 2048m"
+    "17Gi, 4096",
+    "10Gi, 4096",
+    "8Gi, 4096",
+    "1Gi, 4096",
+    "200Mi, 4096",
+    "24Gi, 5888",
+    "1Ti, 8192"
   })
-  void quotaAndHeapFollowVolumeAndMemory(String volume, String memory, long quota, String heap) {
-    String sizes = "--set=persistence.size=%s,resources.limits.memory=%s".formatted(volume, memory);
-    Node member = Containers.container(pod(sizes).at("spec"));
-    assertThat(member.items("args"))
+  void quotaFollowsTheVolume(String volume, long quota) {
+    assertThat(
+            Containers.container(pod("--set=persistence.size=" + volume).at("spec")).items("args"))
         .map(Node::text)
         .contains("--quota-backend-bytes=" + (quota << 20));
-    assertThat(member.at("env").item("name", "QUORATE_HEAP").at("value").text()).isEqualTo(heap);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "resources.limits.memory=1Gi, ''",
+    "resources.limits.memory=null, 512m",
+    "heap=300m, 300m"
+  })
+  void heapFollowsTheMemoryLimitThroughAResizeUnlessItIsFixed(String values, String heap) {
+    Node member = Containers.container(pod(RESIZES, "--set=" + values).at("spec"));
+    assertThat(variables(member).getOrDefault("QUORATE_HEAP", "")).isEqualTo(heap);
+    assertThat(member.text().contains("RestartContainer")).isEqualTo(heap.isEmpty());
+    assertThat(pod("--set=" + values).text()).doesNotContain("resizePolicy");
+  }
+
+  /** Fails if a name occurs twice. */
+  private static Map<String, String> variables(Node container) {
+    return container.items("env").stream()
+        .collect(
+            Collectors.toMap(
+                each -> each.at("name").text(),
+                each -> each.at(each.find("value") == null ? "valueFrom" : "value").text()));
   }
 
   /** "helm upgrade --reuse-values" replaces the defaults of the chart with the earlier ones. */
@@ -158,8 +185,7 @@ class ChartRenderingIT {
   @MethodSource("defaults")
   void valuesOfEachReleaseRenderAlikeAndKeepTheirQuota(Path defaults) throws IOException {
     Path chart = helm.home().resolve("chart");
-    passed(
-        Helm.execute(List.of("cp", "-RL", Helm.CHART.toString(), chart.toString()), helm.home()));
+    passed(Helm.execute(List.of("cp", "-R", Helm.CHART.toString(), chart.toString()), helm.home()));
     Files.write(chart.resolve("values.yaml"), Files.readAllBytes(defaults));
     for (String values :
         List.of(
@@ -168,6 +194,8 @@ class ChartRenderingIT {
             "auth.rbac.create=true,tls.mode=existing",
             "auth.rbac.create=true,auth.rbac.rootPassword=a,tls.mode=none",
             "tls.mode=certManager,backup.enabled=true,metrics.enabled=true",
+            "backup.enabled=true,backup.serviceAccountName=s3,backup.extraArgs={--a}",
+            "disasterRecovery.enabled=true,backup.schedule=@daily",
             "persistence.size=8Gi",
             "persistence.size=1Gi,resources.limits.memory=512Mi")) {
       String[] line = {"template", chart.toString(), "--kube-version=1.27.0", "--set=" + values};
@@ -176,6 +204,8 @@ class ChartRenderingIT {
       assertThat(Node.only(objects, "StatefulSet").text())
           .as(values)
           .contains("--quota-backend-bytes=4294967296");
+      assertThat(Node.all(objects, "CronJob"))
+          .allSatisfy(job -> assertThat(job.text()).contains("Seconds=3600", "memory=1Gi"));
     }
   }
 
@@ -202,6 +232,100 @@ class ChartRenderingIT {
     String values = kind + ".enabled=true,backup.keep=3,backup.baseEvery=6h,backup.keepFor=";
     assertThat(Node.only(helm.template("--set", values + period), "CronJob").text())
         .contains("--keep=3,", "--keep-for=" + period + ",", "--base-every=6h,");
+  }
+
+  @Test
+  void backupJobTakesFlagsVariablesVolumesAndLimits() throws IOException {
+    Path values =
+        Files.writeString(
+            helm.home().resolve("values.yaml"),
+            """
+            backup:
+              enabled: true
+              extraArgs: [--keep, "3", "--s3-cacert=/ca/a: {{ b }}", --s3-credentials-file=/ca/c]
+              extraEnvVars: [{name: AWS_REGION, value: mine}, {name: SIZE, value: 10485760}]
+              extraVolumes: [{name: ca, configMap: {name: private}}]
+              extraVolumeMounts: [{name: ca, mountPath: /ca}]
+              resources: {limits: {memory: 3Gi}}
+              activeDeadlineSeconds: 1000000
+            """);
+    Node job =
+        Node.only(helm.template("--values=" + values), "CronJob").at("spec", "jobTemplate", "spec");
+    Node pod = job.at("template", "spec");
+    Node container = Containers.container(pod);
+    assertThat(container.items("args"))
+        .map(Node::text)
+        .endsWith("--keep", "3", "--s3-cacert=/ca/a: {{ b }}", "--s3-credentials-file=/ca/c")
+        .contains("--target=$(TARGET)")
+        .doesNotContain("--keep=7", "--s3-credentials-file=/etc/quorate/backup/credentials");
+    assertThat(variables(container))
+        .containsKeys("TARGET")
+        .containsEntry("AWS_REGION", "mine")
+        .containsEntry("SIZE", "10485760");
+    assertThat(pod.at("volumes").item("name", "ca").text()).contains("private");
+    assertThat(container.at("volumeMounts").item("name", "ca").text()).contains("/ca");
+    assertThat(container.at("resources", "limits", "memory").text()).isEqualTo("3Gi");
+    assertThat(job.at("activeDeadlineSeconds").value()).isEqualTo(1_000_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"s3, true", "'', false"})
+  void backupAccountMayUsePodIdentityButNotTheRoleOfTheNode(String account, boolean asks) {
+    String values = "--set=backup.enabled=true,backup.serviceAccountName=" + account;
+    Node job = Node.only(helm.template(values), "CronJob").at("spec", "jobTemplate", "spec");
+    Node container = Containers.container(job.at("template", "spec"));
+    assertThat(container.text().contains("--s3-metadata-service")).isEqualTo(asks);
+    assertThat(container.text().contains("--s3-credentials-file")).isNotEqualTo(asks);
+    assertThat(variables(container).get("AWS_EC2_METADATA_DISABLED"))
+        .isEqualTo(asks ? "true" : null);
+  }
+
+  @Test
+  void rootPasswordIsOnlyInItsSecretAndVerbatim() throws IOException {
+    String password = "Pa$$w0rd $(POD_NAME) ${y} {{ .Release.Name }} \\n \"é";
+    Path file = Files.writeString(helm.home().resolve("password"), password);
+    List<Node> chart =
+        helm.template(
+            "--set=tls.mode=none,auth.rbac.create=true,backup.enabled=true",
+            "--set-file=auth.rbac.rootPassword=" + file);
+    assertThat(Base64.getDecoder().decode(Node.only(chart, "Secret").at("data", "password").text()))
+        .isEqualTo(Files.readAllBytes(file));
+    assertThat(chart).noneMatch(object -> object.text().contains("w0rd"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, auto, false",
+    "true, disabled, true",
+    "false, auto, true",
+    "false, force, false"
+  })
+  void openShiftAssignsTheIdsOfEveryPod(boolean isOpenShift, String mode, boolean hasIds) {
+    List<Node> chart =
+        helm.template(
+            isOpenShift ? OPENSHIFT : "--api-versions=other/v1",
+            "--set=renderOnce=false,auth.rbac.create=true,disasterRecovery.enabled=true",
+            "--set=global.compatibility.openshift.adaptSecurityContext=" + mode);
+    assertThat(chart)
+        .map(Node::text)
+        .filteredOn(text -> text.contains("runAsNonRoot=true"))
+        .hasSize(6)
+        .allSatisfy(text -> assertThat(text.contains("=65532")).isEqualTo(hasIds));
+  }
+
+  @Test
+  void idsOfTheUserStayOnOpenShift() {
+    assertThat(pod(OPENSHIFT, "--set=podSecurityContext.runAsUser=1000680000").text())
+        .contains("runAsUser=1000680000")
+        .doesNotContain("65532");
+  }
+
+  /** Flux omits them. */
+  @Test
+  void chartHasNoLinks() throws IOException {
+    try (Stream<Path> files = Files.walk(Helm.CHART)) {
+      assertThat(files).noneMatch(Files::isSymbolicLink);
+    }
   }
 
   @Test
@@ -243,8 +367,8 @@ class ChartRenderingIT {
             });
   }
 
-  private Node pod(String flag) {
-    return Node.only(helm.template(flag), "StatefulSet").at("spec", "template");
+  private Node pod(String... flags) {
+    return Node.only(helm.template(flags), "StatefulSet").at("spec", "template");
   }
 
   @ParameterizedTest

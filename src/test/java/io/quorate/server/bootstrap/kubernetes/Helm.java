@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /**
  * Runs Helm and the programs around it, from the folder in {@code QUORATE_KUBERNETES} or from PATH.
@@ -76,14 +75,9 @@ record Helm(Path home) {
     }
   }
 
-  /** The YAML that a program printed, without Helm's notice of each link that it follows. */
+  /** The YAML that a program printed. */
   static List<Node> objects(Result result) {
-    return Node.documents(
-        "output",
-        passed(result)
-            .lines()
-            .filter(line -> !line.contains("found symbolic link"))
-            .collect(Collectors.joining("\n")));
+    return Node.documents("output", passed(result));
   }
 
   static String passed(Result result) {

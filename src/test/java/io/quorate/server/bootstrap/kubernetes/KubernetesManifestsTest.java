@@ -31,7 +31,6 @@ class KubernetesManifestsTest {
   private static final Path K8S = Path.of("k8s");
   private static final Path BASE = K8S.resolve("base");
   private static final Pattern REFERENCE = Pattern.compile("\\$\\(([A-Z_]+)\\)");
-  private static final int HEAP_SHARE = 4;
 
   private final Node set = only("StatefulSet", "quorate");
   private final Node pod = set.at("spec", "template", "spec");
@@ -263,10 +262,11 @@ class KubernetesManifestsTest {
   }
 
   @Test
-  void heapLeavesMemoryForOtherUses() {
-    int heap = mebibytes(container.at("env").item("name", "QUORATE_HEAP").at("value").text(), "m");
-    int limit = mebibytes(container.at("resources", "limits", "memory").text(), "Gi") * 1024;
-    assertThat(heap * HEAP_SHARE).isLessThanOrEqualTo(limit);
+  void heapFollowsTheMemoryLimitThroughAResize() {
+    assertThat(container.at("env").text()).doesNotContain("QUORATE_HEAP");
+    assertThat(mebibytes(container.at("resources", "limits", "memory").text(), "Gi")).isPositive();
+    Node policy = container.at("resizePolicy").item("resourceName", "memory");
+    assertThat(policy.at("restartPolicy").text()).isEqualTo("RestartContainer");
   }
 
   @Test
