@@ -32,9 +32,8 @@ abstract class Benchmark implements Callable<Integer> {
   @Option(
       names = "--peers",
       paramLabel = "DIR",
-      defaultValue = "${env:QUORATE_PEERS:-}",
       description = "the directory with the etcd to compare with; default: that of QUORATE_PEERS")
-  private String peers = "";
+  private String peers = System.getenv().getOrDefault("QUORATE_PEERS", "");
 
   @Option(
       names = "--etcd",

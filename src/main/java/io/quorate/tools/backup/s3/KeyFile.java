@@ -2,9 +2,9 @@ package io.quorate.tools.backup.s3;
 
 import io.quorate.tools.backup.BackupException;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -17,6 +17,11 @@ import java.util.regex.Pattern;
  */
 final class KeyFile {
   private static final Pattern HEADING = Pattern.compile("\\s*\\[\\s*(?:profile\\s+)?(.*?)\\s*].*");
+
+  /** As in the SDK, a value has no escapes, and a comment after it begins with a space. */
+  private static final Pattern SETTING =
+      Pattern.compile("(?is)\\s*(aws_\\w+)\\s*[=:\\s](.*?)(?:\\s[#;].*)?");
+
   private static final String DEFAULT = "default";
   private static final int BYTE_ORDER_MARK = 0xFEFF;
 
@@ -30,7 +35,7 @@ final class KeyFile {
     Map<String, Properties> profiles;
     try {
       profiles = profiles(text(file));
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException e) {
       throw new BackupException("cannot read the access key in " + file, e);
     }
     String name =
@@ -53,15 +58,18 @@ final class KeyFile {
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
-  private static Map<String, Properties> profiles(String text) throws IOException {
+  private static Map<String, Properties> profiles(String text) {
     Map<String, Properties> profiles = new TreeMap<>();
     String name = DEFAULT;
     for (String line : text.lines().toList()) {
       Matcher heading = HEADING.matcher(line);
+      Matcher setting = SETTING.matcher(line);
       if (heading.matches()) {
         name = heading.group(1);
-      } else if (line.strip().startsWith("aws_")) {
-        profiles.computeIfAbsent(name, first -> new Properties()).load(new StringReader(line));
+      } else if (setting.matches()) {
+        profiles
+            .computeIfAbsent(name, first -> new Properties())
+            .setProperty(setting.group(1).toLowerCase(Locale.ROOT), setting.group(2).strip());
       }
     }
     return profiles;

@@ -48,6 +48,7 @@ record S3Settings(
         path.isEmpty() ? "" : path + "/",
         S3Options.given(options.region())
             .or(() -> options.variable("AWS_REGION"))
+            .or(() -> options.variable("AWS_DEFAULT_REGION"))
             .or(() -> profile.property("region"))
             .orElse("us-east-1"),
         endpoint,

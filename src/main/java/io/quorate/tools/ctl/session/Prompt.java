@@ -69,7 +69,8 @@ public final class Prompt {
     if (line == null) {
       throw CommandException.badArguments("failed to ask password: no input");
     }
-    return UserInput.text("the password", line.strip());
+    // As in etcdctl, spaces are part of the password.
+    return UserInput.text("the password", line.replaceFirst("\r\\z", ""));
   }
 
   /** Asks twice for the new password of a user. */

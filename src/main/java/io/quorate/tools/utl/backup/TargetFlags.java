@@ -46,7 +46,10 @@ final class TargetFlags {
   @Option(
       names = "--s3-region",
       paramLabel = "REGION",
-      description = "region of the bucket; default AWS_REGION, the profile's, or us-east-1")
+      description = {
+        "region of the bucket; default AWS_REGION, AWS_DEFAULT_REGION, the",
+        "profile's, or us-east-1"
+      })
   private String region = "";
 
   @Option(
@@ -88,9 +91,8 @@ final class TargetFlags {
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
-      defaultValue = "${sys:java.io.tmpdir}",
       description = "directory for a temporary copy of the store; default ${DEFAULT-VALUE}")
-  private Path workDir = Path.of("");
+  private Path workDir = Path.of(System.getProperty("java.io.tmpdir"));
 
   /** Opens the target. */
   BackupTarget open() throws BackupException {

@@ -24,9 +24,8 @@ public final class MemberFlags {
   @Option(
       names = "--endpoints",
       paramLabel = "URL",
-      defaultValue = "${env:ETCDCTL_ENDPOINTS:-127.0.0.1:2379}",
       description = "URL of a member; default 127.0.0.1:2379")
-  private String endpoints = "";
+  private String endpoints = variable("ETCDCTL_ENDPOINTS", "127.0.0.1:2379");
 
   @Option(
       names = "--insecure-transport",
@@ -38,47 +37,41 @@ public final class MemberFlags {
       description = "if false, endpoints without a scheme use TLS; default true")
   private boolean allowsPlain = true;
 
-  @Option(
-      names = "--cacert",
-      paramLabel = "FILE",
-      defaultValue = "${env:ETCDCTL_CACERT:-}",
-      description = "PEM file with trusted CAs")
-  private String authorities = "";
+  @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with trusted CAs")
+  private String authorities = variable("ETCDCTL_CACERT", "");
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      defaultValue = "${env:ETCDCTL_CERT:-}",
       description = "PEM file with the client certificate")
-  private String certificate = "";
+  private String certificate = variable("ETCDCTL_CERT", "");
 
-  @Option(
-      names = "--key",
-      paramLabel = "FILE",
-      defaultValue = "${env:ETCDCTL_KEY:-}",
-      description = "PEM file with its private key")
-  private String key = "";
+  @Option(names = "--key", paramLabel = "FILE", description = "PEM file with its private key")
+  private String key = variable("ETCDCTL_KEY", "");
 
   @Option(
       names = "--user",
       paramLabel = "NAME[:PASSWORD]",
-      defaultValue = "${env:ETCDCTL_USER:-}",
       description = "name and password of the user")
-  private String user = "";
+  private String user = variable("ETCDCTL_USER", "");
 
   @Option(
       names = "--password",
       paramLabel = "PASSWORD",
-      defaultValue = "${env:ETCDCTL_PASSWORD:-}",
       description = "password, if not part of --user")
-  private String password = "";
+  private String password = variable("ETCDCTL_PASSWORD", "");
 
   @Option(
       names = "--command-timeout",
       paramLabel = "TIME",
-      defaultValue = "${env:ETCDCTL_COMMAND_TIMEOUT:-}",
       description = "timeout, such as 90s or 15m; default one day")
-  private String timeout = "";
+  private String timeout = variable("ETCDCTL_COMMAND_TIMEOUT", "");
+
+  /** Picocli would replace {@code $$} and references to variables in a default value. */
+  private static String variable(String name, String ifEmpty) {
+    String value = System.getenv().getOrDefault(name, "");
+    return value.isEmpty() ? ifEmpty : value;
+  }
 
   /** The given endpoints, at least one. */
   public List<String> endpoints() {

@@ -101,6 +101,8 @@ class AccessKeysTest {
   @ValueSource(
       strings = {
         "aws_access_key_id=only\naws_secret_access_key=s",
+        "AWS_ACCESS_KEY_ID=only # since May\nAWS_SECRET_ACCESS_KEY=s\t; rotated",
+        "aws_access_key_id=only\naws_secret_access_key=s\naws_session_token = # none\n",
         "# a key\n[profile other one]\n  aws_access_key_id: only \r\n  aws_secret_access_key: s\n",
         "\uFEFFaws_access_key_id = only\naws_secret_access_key = s\naws_session_token =\n"
       })
@@ -119,6 +121,13 @@ class AccessKeysTest {
     assertThat(list(target).keyId()).isEqualTo("old");
     write(name, "[default]\n" + key("new"));
     assertThat(list(target).keyId()).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a\\tb\\u00\\", "a#b;c", "#a", "Pa$$w0rd${HOME}", "\"a b\"", "=a:b=="})
+  void secretInAFileArrivesVerbatim(String secret) throws Exception {
+    Path file = write("key", "aws_secret_access_key=" + secret + " # comment\n");
+    assertThat(KeyFile.read(file, options.build())).containsEntry("aws_secret_access_key", secret);
   }
 
   @Test

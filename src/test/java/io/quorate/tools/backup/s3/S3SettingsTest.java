@@ -83,6 +83,8 @@ class S3SettingsTest {
     assertThat(settings.stsEndpoint()).contains(URI.create("http://all.test"));
     assertThat(settings.isPathStyle()).isFalse();
     assertThat(options.withKey().settings()).hasToString("bucket backups in us-east-1");
+    assertThat(options.with("AWS_DEFAULT_REGION", "fr-par").settings().region())
+        .isEqualTo("fr-par");
     assertThat(options.with("AWS_REGION", "auto").settings().region()).isEqualTo("auto");
   }
 
