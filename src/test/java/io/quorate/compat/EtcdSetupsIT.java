@@ -148,7 +148,8 @@ class EtcdSetupsIT {
     server.kill();
     script(
         """
-        ./etcdutl snapshot restore snapshot.db
+        ./etcdutl snapshot restore snapshot.db 2> notes
+        grep 'default.etcd and default.quorate are two copies' notes
         rm -r $D
         mv default.quorate $D
         rm -r default.etcd

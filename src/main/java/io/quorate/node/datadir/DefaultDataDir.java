@@ -49,6 +49,14 @@ public record DefaultDataDir(Path ofQuorate, Path ofEtcd, boolean asEtcd) {
         && !isUnused(ofEtcd);
   }
 
+  /** Whether both directories have a copy of a restore that no member has used. */
+  public boolean hasTwoCopies() {
+    return isUnused(ofEtcd)
+        && isUnused(ofQuorate)
+        && !Files.isSymbolicLink(ofEtcd)
+        && !Files.isSymbolicLink(ofQuorate);
+  }
+
   /** Whether only the link of an earlier restore leads to data that is now etcd's. */
   public boolean hasStaleLink() {
     return !asEtcd

@@ -147,8 +147,13 @@ public final class NewMember {
         };
     try {
       if (dataDir.isEmpty()) {
-        DefaultDataDir.of(Path.of(""), name)
-            .restore(restore, text -> err.println("Warning: " + text));
+        DefaultDataDir dirs = DefaultDataDir.of(Path.of(""), name);
+        dirs.restore(restore, text -> err.println("Warning: " + text));
+        if (dirs.hasTwoCopies()) {
+          err.println(
+              "%s and %s are two copies of all data; delete the directory that you do not use"
+                  .formatted(dirs.ofEtcd(), dirs.ofQuorate()));
+        }
       } else {
         restore.into(Path.of(dataDir));
       }
