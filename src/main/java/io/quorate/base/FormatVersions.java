@@ -76,6 +76,9 @@ public final class FormatVersions {
   /** The retention policy in a backup target. Earlier releases ignore this file. */
   public static final int BACKUP_RETENTION = 1;
 
+  /** The evidence for the policy of a backup target without one. Earlier releases ignore it. */
+  public static final int BACKUP_PENDING = 1;
+
   /** The users and roles in a backup. */
   public static final int AUTH_STATE = 1;
 

@@ -10,10 +10,12 @@ import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -78,6 +80,7 @@ public final class Backup {
     Base write(long revision, PartHead head, BackupTarget.Content snapshot) throws IOException;
   }
 
+  private final ListedTarget target;
   private final BackupFiles files;
   private final LostWrites losses;
   private final History cluster;
@@ -103,27 +106,97 @@ public final class Backup {
       Duration baseEvery,
       Clock clock,
       Consumer<String> notes) {
-    this.files = files;
+    this.target = new ListedTarget(files.target());
+    this.files = files.through(target);
     this.cluster = cluster;
     this.bases = bases;
     this.baseEvery = baseEvery;
     this.ownClock = clock;
     this.clock = clock;
     this.notes = notes;
-    this.losses = new LostWrites(files, cluster, notes);
+    this.losses = new LostWrites(this.files, cluster, notes);
   }
 
   /** Makes a backup, which {@link #expire} follows; returns the part that it has added. Blocks. */
   public BackupPart backUp(Retention.Flags flags) throws IOException {
+    target.forget();
     checkClock(cluster.time());
+    long id = cluster.clusterId();
+    Expiry expiry = new Expiry(files, flags, notes);
     Listing listing = files.listing();
     if (!listing.hasPolicy()) {
-      long id = cluster.clusterId();
       losses.markEarlierLosses(listing, id);
-      // Before the first part, or an interruption would leave a new target without a policy.
-      new Expiry(files, flags, notes).adoptDefault(files.listing(), id, clock.instant());
     }
-    return run();
+    if (listing.hasPolicy() || flags.setsAny()) {
+      return runOrMakeRoom(expiry, Optional.empty(), id);
+    }
+    if (expiry.isOwnTarget(id, clock.instant())) {
+      return runOrMakeRoom(expiry, Optional.of(Retention.DEFAULT), id);
+    }
+    PendingPolicy pending =
+        PendingPolicy.before(PendingPolicy.read(target), files.listing(), id, clock.instant());
+    // A run that fails counts as well, since the target may be full.
+    record(pending);
+    List<BackupPart> own = new ArrayList<>();
+    target.announceTo(
+        part -> {
+          own.add(part);
+          record(pending.with(own));
+        });
+    return runOrMakeRoom(
+        expiry, pending.policy(files.listing(), id, clock.instant(), baseEvery), id);
+  }
+
+  private void record(PendingPolicy pending) {
+    try {
+      if (!files.listing().hasPolicy()) {
+        pending.write(target);
+      }
+    } catch (IOException e) {
+      notes.accept("Warning: " + e.getMessage());
+    }
+  }
+
+  private BackupPart runOrMakeRoom(Expiry expiry, Optional<Retention> inferred, long id)
+      throws IOException {
+    try {
+      // Before the first part, or an interruption would leave a new target without a policy.
+      expiry.adopt(inferred);
+      return run();
+    } catch (BackupException.NotStored e) {
+      Expiry.Room room = makeRoom(expiry, inferred, id, e);
+      notes.accept("trying again after this failure: " + e.getMessage());
+      expiry.adopt(inferred);
+      return room == Expiry.Room.MADE_FOR_BASE ? addBase(id, latest(files.list())).part() : run();
+    }
+  }
+
+  /** Deletes what is no longer needed; throws {@code refusal} if that is nothing. */
+  private Expiry.Room makeRoom(
+      Expiry expiry, Optional<Retention> inferred, long id, BackupException refusal)
+      throws IOException {
+    AtomicBoolean hasDeleted = new AtomicBoolean();
+    if (!Thread.currentThread().isInterrupted()) {
+      try {
+        files.deleteUnfinished(clock.instant(), notes.andThen(note -> hasDeleted.set(true)));
+        // The refused file may have been a mark, without which its chain would expire.
+        losses.markBeforeBase(cluster.clusterId());
+        Expiry.Room room = expiry.makeRoom(inferred, id, clock.instant());
+        if (room != Expiry.Room.NONE || hasDeleted.get()) {
+          return room;
+        }
+      } catch (BackupException e) {
+        notes.accept("Warning: cannot make room: " + e.getMessage());
+      }
+    }
+    throw refusal;
+  }
+
+  private static Instant latest(List<BackupPart> parts) {
+    return parts.stream()
+        .map(BackupPart::time)
+        .max(Comparator.naturalOrder())
+        .orElse(Instant.EPOCH);
   }
 
   /**
@@ -132,7 +205,7 @@ public final class Backup {
    * therefore counts, and the parts of a run that is in the future by both get the present time.
    * Blocks.
    */
-  void checkClock(Optional<Instant> clusterTime) throws IOException {
+  private void checkClock(Optional<Instant> clusterTime) throws IOException {
     clock = ownClock;
     if (clusterTime.isEmpty()) {
       return;
@@ -154,7 +227,9 @@ public final class Backup {
    */
   public boolean expire(Retention.Flags flags, BackupPart added) throws IOException {
     boolean isApplied = new Expiry(files, flags, notes).run(added, clock.instant());
-    files.deleteUnfinished(clock.instant(), notes);
+    if (added.isBase()) {
+      files.deleteUnfinished(clock.instant(), notes);
+    }
     return isApplied;
   }
 
@@ -162,8 +237,7 @@ public final class Backup {
   BackupPart run() throws IOException {
     long id = cluster.clusterId();
     List<BackupPart> parts = files.list();
-    Instant latest =
-        parts.stream().map(BackupPart::time).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    Instant latest = latest(parts);
     if (latest.isAfter(clock.instant().plus(CLOCK_SKEW_MAX))) {
       notes.accept("the last backup is from " + latest + ", in the future; check the clocks");
     }
@@ -198,7 +272,14 @@ public final class Backup {
    */
   private boolean isOvertaken(BackupPart base, List<BackupPart> before) throws IOException {
     Set<BackupPart> known = Set.copyOf(before);
-    return files.list().stream()
+    // Only the newest chain and later ones can have grown.
+    String newest =
+        Chain.newest(Chain.of(before), base.cluster())
+            .map(old -> old.base().chainName())
+            .orElse("");
+    return target.names(base.clusterName(), newest).stream()
+        .map(BackupPart::parse)
+        .flatMap(Optional::stream)
         .anyMatch(part -> !known.contains(part) && part.time().isBefore(base.time()));
   }
 

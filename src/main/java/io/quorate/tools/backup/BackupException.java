@@ -16,6 +16,16 @@ public class BackupException extends IOException {
     super(message, cause);
   }
 
+  /** The target has not taken a file. It may be full, which each kind reports in its own way. */
+  public static final class NotStored extends BackupException {
+    private static final long serialVersionUID = 1;
+
+    /** An exception with one line that says what failed, and why. */
+    public NotStored(String message, Throwable cause) {
+      super(message, cause);
+    }
+  }
+
   /** A part is not what was written, or not with this key. */
   static final class Damaged extends BackupException {
     private static final long serialVersionUID = 1;

@@ -49,6 +49,11 @@ public final class BackupFiles {
     return Listing.of(target.names());
   }
 
+  /** The same parts, through another view of their target. */
+  BackupFiles through(BackupTarget view) {
+    return new BackupFiles(view, key);
+  }
+
   /** The target, for the files that are not parts. */
   BackupTarget target() {
     return target;
@@ -61,6 +66,7 @@ public final class BackupFiles {
         out -> {
           SealedOutput sealed = new SealedOutput(out, begin(part, out));
           PartReader.write(head.encode(), sealed);
+          sealed.endChunk();
           content.writeTo(sealed);
           sealed.finish();
         });
@@ -167,6 +173,11 @@ public final class BackupFiles {
     if (reached != part.revision()) {
       throw new BackupException.Damaged(part.name() + " ends at revision " + reached);
     }
+  }
+
+  /** Whether the target has {@code name} now, whatever an earlier listing says. */
+  boolean has(String name) throws IOException {
+    return target.names(name, "").contains(name);
   }
 
   /** Deletes {@code parts}, in their order. */

@@ -103,9 +103,14 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
     return Long.toHexString(cluster);
   }
 
+  /** What the names of all files of this part's cluster begin with. */
+  String clusterName() {
+    return "%016x-".formatted(cluster);
+  }
+
   /** What the names of all files of this part's chain begin with. */
   String chainName() {
-    return "%016x-%s".formatted(cluster, TIME.format(baseTime));
+    return clusterName() + TIME.format(baseTime);
   }
 
   /** The name of the file with which {@link LostWrites} marks this part's chain. */

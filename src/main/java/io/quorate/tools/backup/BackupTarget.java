@@ -18,7 +18,18 @@ public interface BackupTarget extends AutoCloseable {
   /** The names of all parts, in any order; those of other files may be among them. */
   List<String> names() throws IOException;
 
-  /** Adds or replaces a file. It is durable when this returns, and never visible in part. */
+  /** The present names that begin with {@code prefix} and sort after {@code after}. */
+  default List<String> names(String prefix, String after) throws IOException {
+    return names().stream()
+        .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+        .toList();
+  }
+
+  /**
+   * Adds or replaces a file. It is durable when this returns, and never visible in part.
+   *
+   * @throws BackupException.NotStored if the target does not take it
+   */
   void write(String name, Content content) throws IOException;
 
   /** Reads a part from its beginning. */

@@ -9,22 +9,38 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Stores the retention policy of a target, and deletes the chains that have expired by it. Nothing
- * expires by a policy that is not stored. All methods block.
+ * Stores the retention policy of a target, and deletes the chains that have expired by it. All
+ * methods block.
  */
 record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) {
+  private static final String NO_POLICY =
+      "Warning: no backup is deleted yet: the target has no retention policy; give --keep or"
+          + " --keep-for to the scheduled job, and upgrade it";
+
+  /** What a backup can do after {@link #makeRoom}. */
+  enum Room {
+    /** Nothing was deleted. */
+    NONE,
+    /** It can try again. */
+    MADE,
+    /** It can try again, but must not continue the newest chain, which is damaged. */
+    MADE_FOR_BASE
+  }
+
   /**
-   * Gives the default to a target without a policy, unless a job of an earlier release may keep
-   * more there. A single run cannot know that, whether cron or an operator has started it. A job
-   * can: it has always applied the default, so the target has no more than that keeps.
+   * Whether a target without a policy gets the default at once: if it is new, or if this run
+   * repeats itself, and so is the job, and has always applied the default.
    */
-  void adoptDefault(Listing listing, long cluster, Instant now) throws IOException {
-    boolean isOwnTarget =
-        flags.isRepeated()
-            && Retention.DEFAULT.expired(listing.parts(), cluster, now).stream()
-                .allMatch(listing::isMarked);
-    if (!listing.hasPolicy() && !flags.setsAny() && (listing.parts().isEmpty() || isOwnTarget)) {
-      store(Retention.DEFAULT, "");
+  boolean isOwnTarget(long cluster, Instant now) throws IOException {
+    Listing listing = files.listing();
+    return listing.parts().isEmpty()
+        || (flags.isRepeated() && Retention.DEFAULT.keepsAll(listing, cluster, now));
+  }
+
+  /** Stores an inferred policy, unless the target has received one in the meantime. */
+  void adopt(Optional<Retention> inferred) throws IOException {
+    if (inferred.isPresent() && !files.has(RetentionFile.NAME)) {
+      store(inferred.get(), "");
     }
   }
 
@@ -36,40 +52,116 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
    * @return false after a warning that nothing can expire
    */
   boolean run(BackupPart added, Instant now) throws IOException {
-    Listing listing = files.listing();
     Optional<Retention> policy;
     try {
-      policy = policy(listing);
+      policy = policy(added.isBase());
     } catch (IOException e) {
       throw new BackupException("no backup is deleted: " + e.getMessage(), e);
     }
     if (policy.isEmpty()) {
-      notes.accept(
-          "Warning: no backup is deleted: the target has no retention policy; give --keep or"
-              + " --keep-for to the scheduled job, and upgrade it");
+      notes.accept(NO_POLICY);
       return false;
     }
-    // Its time is then that of an earlier part, so the backups of many days would count as one.
-    if (added.time().isAfter(now.plus(Backup.CLOCK_SKEW_MAX))) {
-      notes.accept("Warning: no backup is deleted: the last one is dated in the future");
+    if (isInFuture(added, now)) {
       return false;
     }
-    List<BackupPart> expired =
-        policy.get().expired(listing.parts(), added.cluster(), now).stream()
-            .filter(part -> !part.baseTime().equals(added.baseTime()))
-            .toList();
-    if (!expired.stream().allMatch(listing::isMarked)) {
-      // A listing is not atomic: it may have another job's base, but not the mark before it.
-      Listing later = files.listing();
-      delete(expired.stream().filter(part -> !later.isMarked(part)).toList(), policy.get());
+    Listing listing = files.listing();
+    List<BackupPart> expired = without(added, expired(policy.get(), listing, added.cluster(), now));
+    if (!added.isBase() && !expired.isEmpty() && policy.get().chains() == 1) {
+      // Only a base that this run has not read would be left.
+      expired = sparing(newestIntact(listing.chains(added.cluster())), expired);
     }
+    delete(expired, policy.get());
     return true;
   }
 
-  private Optional<Retention> policy(Listing listing) throws IOException {
+  /**
+   * Deletes the expired chains after the target has refused a file. No new backup replaces them
+   * yet, so the newest chain that can be read to its end stays. The policy is stored only
+   * afterwards, since even that may not fit.
+   */
+  Room makeRoom(Optional<Retention> inferred, long cluster, Instant now) throws IOException {
+    List<Chain> chains = files.listing().chains(cluster);
+    if (chains.isEmpty() || isInFuture(chains.get(chains.size() - 1).last(), now)) {
+      return Room.NONE;
+    }
+    Optional<Retention> known = flags.setsAll() ? storedIfIntact() : stored().or(() -> inferred);
+    if (known.isEmpty() && !flags.setsAny()) {
+      notes.accept(NO_POLICY);
+      return Room.NONE;
+    }
+    Retention policy = flags.applyTo(known.orElse(Retention.DEFAULT));
+    List<BackupPart> expired = expired(policy, files.listing(), cluster, now);
+    Optional<Chain> intact = expired.isEmpty() ? Optional.empty() : newestIntact(chains);
+    if (!delete(sparing(intact, expired), policy)) {
+      return Room.NONE;
+    }
+    return intact.equals(Chain.newest(chains, cluster)) ? Room.MADE : Room.MADE_FOR_BASE;
+  }
+
+  /** Its time is then that of an earlier part, so the backups of many days would count as one. */
+  private boolean isInFuture(BackupPart last, Instant now) {
+    boolean isAhead = last.time().isAfter(now.plus(Backup.CLOCK_SKEW_MAX));
+    if (isAhead) {
+      notes.accept("Warning: no backup is deleted: the last one is dated in the future");
+    }
+    return isAhead;
+  }
+
+  private static List<BackupPart> expired(
+      Retention policy, Listing listing, long cluster, Instant now) {
+    return policy.expired(listing.parts(), cluster, now).stream()
+        .filter(part -> !listing.isMarked(part))
+        .toList();
+  }
+
+  /** Without an intact chain, any of the others may be the best that is left. */
+  private static List<BackupPart> sparing(Optional<Chain> intact, List<BackupPart> expired) {
+    return intact.map(chain -> without(chain.base(), expired)).orElse(List.of());
+  }
+
+  private static List<BackupPart> without(BackupPart ofChain, List<BackupPart> parts) {
+    return parts.stream().filter(part -> !part.baseTime().equals(ofChain.baseTime())).toList();
+  }
+
+  private Optional<Chain> newestIntact(List<Chain> chains) throws IOException {
+    for (int i = chains.size() - 1; i >= 0; i--) {
+      Chain chain = chains.get(i);
+      Optional<String> fault = chain.gap();
+      try {
+        for (BackupPart part : chain.parts()) {
+          files.verify(part);
+        }
+      } catch (BackupException.Damaged e) {
+        fault = Optional.of(String.valueOf(e.getMessage()));
+      }
+      if (fault.isEmpty()) {
+        return Optional.of(chain);
+      }
+      notes.accept("Warning: cannot verify chain " + chain.base().chainName() + ": " + fault.get());
+    }
+    return Optional.empty();
+  }
+
+  /** Another run may have stored the first policy since the target was listed. */
+  private Optional<Retention> stored() throws IOException {
+    return files.listing().hasPolicy() || files.has(RetentionFile.NAME)
+        ? RetentionFile.read(files.target(), files.listing())
+        : Optional.empty();
+  }
+
+  private Optional<Retention> storedIfIntact() throws IOException {
+    try {
+      return stored();
+    } catch (BackupException.Damaged e) {
+      return Optional.empty();
+    }
+  }
+
+  private Optional<Retention> policy(boolean isAfterBase) throws IOException {
     Optional<Retention> stored;
     try {
-      stored = RetentionFile.read(files.target(), listing);
+      stored = stored();
     } catch (BackupException.Damaged e) {
       if (!flags.setsAll()) {
         throw e;
@@ -78,24 +170,69 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
     }
     Retention wanted = flags.applyTo(stored.orElse(Retention.DEFAULT));
     if (!flags.setsAny() || stored.equals(Optional.of(wanted))) {
+      if (isAfterBase && stored.isPresent()) {
+        renew(stored.get());
+      }
       return stored;
     }
     return Optional.of(store(wanted, stored.map(old -> "; it was " + old).orElse("")));
   }
 
+  /** A lifecycle rule deletes by age, so the policy must be as young as the newest base. */
+  private void renew(Retention policy) throws IOException {
+    try {
+      RetentionFile.write(files.target(), policy);
+    } catch (BackupException.NotStored e) {
+      // Some buckets refuse to replace a young object.
+      notes.accept("Warning: " + e.getMessage());
+    }
+  }
+
   private Retention store(Retention policy, String former) throws IOException {
     RetentionFile.write(files.target(), policy);
     notes.accept("the retention policy of the target is now " + policy + former);
+    if (files.target().names().contains(PendingPolicy.NAME)) {
+      files.target().delete(PendingPolicy.NAME);
+    }
     return policy;
   }
 
-  /** Names each chain before it deletes it, so that an interruption hides none. */
-  private void delete(List<BackupPart> parts, Retention policy) throws IOException {
+  /**
+   * Whether another run has deleted an older chain that the listing still has. It may have relied
+   * on one of {@code expired} for the same day, so these wait for the next run.
+   */
+  private boolean isOutdated(List<BackupPart> expired) throws IOException {
+    BackupPart newest = expired.get(expired.size() - 1);
+    for (Chain chain : files.listing().chains(newest.cluster())) {
+      BackupPart base = chain.base();
+      if (base.time().isBefore(newest.baseTime())
+          && !expired.contains(base)
+          && !files.has(base.name())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Names each chain before it deletes it, so that an interruption hides none.
+   *
+   * @return whether it has deleted any
+   */
+  private boolean delete(List<BackupPart> parts, Retention policy) throws IOException {
+    if (parts.isEmpty() || isOutdated(parts)) {
+      return false;
+    }
+    boolean hasDeleted = false;
     for (List<BackupPart> chain :
         parts.stream()
             .collect(Collectors.groupingBy(BackupPart::baseTime, TreeMap::new, Collectors.toList()))
             .values()) {
       BackupPart first = chain.get(0);
+      // Another job may have marked it during or after the listing.
+      if (files.has(first.markName())) {
+        continue;
+      }
       BackupPart last = chain.get(chain.size() - 1);
       String content =
           first.isBase()
@@ -105,6 +242,8 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
       notes.accept(
           "deleting chain %s (%s), expired by %s".formatted(first.chainName(), content, policy));
       files.delete(chain);
+      hasDeleted = true;
     }
+    return hasDeleted;
   }
 }

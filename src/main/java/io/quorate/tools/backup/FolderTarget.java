@@ -6,13 +6,18 @@ import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +30,8 @@ import java.util.stream.Stream;
  */
 public final class FolderTarget implements BackupTarget {
   private static final String PARTIAL = ".part";
+  private static final String UID = "unix:uid";
+  private static final int ROOT = 0;
 
   /** The name of an unfinished part; earlier releases have no random number in it. */
   private static final Pattern UNFINISHED = Pattern.compile("(.+?)(\\.[0-9a-f]{16})?\\.part");
@@ -56,6 +63,7 @@ public final class FolderTarget implements BackupTarget {
     Path partial = folder.resolve("%s.%016x%s".formatted(name, random.nextLong(), PARTIAL));
     try {
       try (FileChannel file = DurableFile.createPrivate(partial)) {
+        handOver(partial);
         content.writeTo(new SteadyOutput(file));
         file.force(true);
       }
@@ -64,10 +72,50 @@ public final class FolderTarget implements BackupTarget {
     } catch (BackupException e) {
       throw e;
     } catch (IOException e) {
-      throw failed("cannot write " + folder.resolve(name), e);
+      throw new BackupException.NotStored(
+          "cannot write " + folder.resolve(name) + ": " + FileErrors.reason(e), e);
     } finally {
       Files.deleteIfExists(partial);
     }
+  }
+
+  /**
+   * Gives a new file of root to the user of the job, whose next run must read it. That is the owner
+   * of the last backup, or else of the folder.
+   */
+  private void handOver(Path file) throws IOException {
+    if (!folder.getFileSystem().supportedFileAttributeViews().contains("unix")
+        || owner(file) != ROOT) {
+      return;
+    }
+    Optional<Path> last =
+        Listing.of(names()).parts().stream()
+            .max(Comparator.comparing(BackupPart::time))
+            .map(part -> folder.resolve(part.name()));
+    int user = owner(last.orElse(folder));
+    if (user == ROOT) {
+      return;
+    }
+    String refusal =
+        "the backups in %s belong to user %s, who could not read one of root; run as that user"
+            .formatted(folder, Integer.toUnsignedString(user));
+    // Where anybody can add a file, its owner has no claim to the secrets in a backup.
+    if (user != owner(folder)
+        && Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_WRITE)) {
+      throw new BackupException(refusal);
+    }
+    try {
+      Files.setAttribute(file, UID, user, LinkOption.NOFOLLOW_LINKS);
+    } catch (FileSystemException e) {
+      // In a container, root may lack this privilege, and be the job itself.
+      if (last.isPresent()) {
+        throw new BackupException(refusal, e);
+      }
+    }
+  }
+
+  private static int owner(Path file) throws IOException {
+    return (Integer) Files.getAttribute(file, UID);
   }
 
   @Override

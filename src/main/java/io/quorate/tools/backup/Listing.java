@@ -24,7 +24,8 @@ public record Listing(List<BackupPart> parts, Set<String> marks, boolean hasPoli
   static boolean isOwn(String name) {
     return BackupPart.parse(name).isPresent()
         || BackupPart.isMarkName(name)
-        || name.equals(RetentionFile.NAME);
+        || name.equals(RetentionFile.NAME)
+        || name.equals(PendingPolicy.NAME);
   }
 
   /** Whether the chain of {@code part} is marked as having writes that the cluster has lost. */

@@ -62,7 +62,14 @@ record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> no
   /** Marks the chain of {@code part}. */
   void mark(BackupPart part) throws IOException {
     String text = "The cluster has lost writes of this chain. It is kept while this file exists.\n";
-    files.target().write(part.markName(), out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    try {
+      files
+          .target()
+          .write(part.markName(), out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (BackupException.NotStored e) {
+      // A full volume still takes an empty file.
+      files.target().write(part.markName(), out -> {});
+    }
     notes.accept("Warning: " + part.markText());
   }
 

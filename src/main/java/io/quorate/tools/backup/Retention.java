@@ -83,6 +83,11 @@ public record Retention(int chains, Duration age) {
         .toList();
   }
 
+  /** Whether this policy would delete nothing of {@code cluster}. */
+  boolean keepsAll(Listing listing, long cluster, Instant now) {
+    return expired(listing.parts(), cluster, now).stream().allMatch(listing::isMarked);
+  }
+
   /**
    * The oldest moment to keep. The longest pause between two backups does not count: it cannot be
    * told from a clock that has jumped ahead, by which all backups would expire at once.
@@ -94,6 +99,11 @@ public record Retention(int chains, Duration age) {
     NavigableSet<Instant> times =
         parts.stream().map(BackupPart::time).collect(Collectors.toCollection(TreeSet::new));
     Instant moment = Collections.min(List.of(now, times.last())).minus(age);
+    return moment.minus(longestPause(times, moment));
+  }
+
+  /** The longest pause between two of {@code times} that ends after {@code moment}. */
+  static Duration longestPause(NavigableSet<Instant> times, Instant moment) {
     Duration pause = Duration.ZERO;
     for (Instant time : times.tailSet(moment, false)) {
       Instant before = times.lower(time);
@@ -101,7 +111,7 @@ public record Retention(int chains, Duration age) {
         pause = Duration.between(before, time);
       }
     }
-    return moment.minus(pause);
+    return pause;
   }
 
   /**

@@ -20,8 +20,8 @@ public final class RetentionFile {
   static final String NAME = "quorate.retention";
 
   private static final int BYTES_MAX = 4 << 10;
-  private static final Pattern FILE =
-      Pattern.compile("(?s)(quorate retention (\\d{1,9})\n(.*))crc32c (\\w{8})\n");
+  private static final Pattern FILE = Pattern.compile("(?s)(.*)crc32c (\\w{8})\n");
+  private static final Pattern LINES = Pattern.compile("(?s)quorate retention (\\d{1,9})\n(.*)");
   private static final Pattern SETTINGS = Pattern.compile("keep (\\d+)\nkeep-for (PT[\\w.]+)\n");
 
   private RetentionFile() {}
@@ -35,23 +35,31 @@ public final class RetentionFile {
     if (!listing.hasPolicy()) {
       return Optional.empty();
     }
-    try (InputStream in = target.read(NAME)) {
-      return Optional.of(decode(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8)));
+    return Optional.of(decode(readLines(target, NAME).orElse("")));
+  }
+
+  /** The lines of a small file before their checksum; empty if that is wrong. Blocks. */
+  static Optional<String> readLines(BackupTarget target, String name) throws IOException {
+    try (InputStream in = target.read(name)) {
+      Matcher file = FILE.matcher(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
+      return file.matches() && checksum(file.group(1)).equals(file.group(2))
+          ? Optional.of(file.group(1))
+          : Optional.empty();
     }
   }
 
   private static Retention decode(String text) throws BackupException {
     String damaged = NAME + " is damaged; a backup with both --keep and --keep-for replaces it";
-    Matcher file = FILE.matcher(text);
-    if (!file.matches() || !checksum(file.group(1)).equals(file.group(4))) {
+    Matcher file = LINES.matcher(text);
+    if (!file.matches()) {
       throw new BackupException.Damaged(damaged);
     }
-    int version = Integer.parseInt(file.group(2));
+    int version = Integer.parseInt(file.group(1));
     if (version > FormatVersions.BACKUP_RETENTION) {
       throw new BackupException(
           NAME + " has " + FormatVersions.refusal(version, FormatVersions.BACKUP_RETENTION, ""));
     }
-    Matcher settings = SETTINGS.matcher(file.group(3));
+    Matcher settings = SETTINGS.matcher(file.group(2));
     if (!settings.matches()) {
       throw new BackupException.Damaged(damaged);
     }
@@ -67,8 +75,13 @@ public final class RetentionFile {
     String lines =
         "quorate retention %s\nkeep %s\nkeep-for %s\n"
             .formatted(FormatVersions.BACKUP_RETENTION, policy.chains(), policy.age());
+    writeLines(target, NAME, lines);
+  }
+
+  /** Writes {@code lines} and their checksum. Blocks. */
+  static void writeLines(BackupTarget target, String name, String lines) throws IOException {
     String text = lines + "crc32c " + checksum(lines) + "\n";
-    target.write(NAME, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    target.write(name, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   private static String checksum(String lines) {

@@ -28,9 +28,12 @@ final class SealedInput extends InputStream {
 
   @Override
   public int read(byte[] to, int offset, int length) throws IOException {
+    if (length == 0) {
+      return 0;
+    }
     while (at == chunk.length) {
       if (isLast) {
-        return length == 0 ? 0 : -1;
+        return -1;
       }
       readChunk();
     }

@@ -5,8 +5,9 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Writes chunks of one MiB, each sealed. {@link #finish} writes the last one, which is marked; a
- * part without it is incomplete. {@link #close} does not close the stream below. Not thread-safe.
+ * Writes chunks of up to one MiB, each sealed. {@link #finish} writes the last one, which is
+ * marked; a part without it is incomplete. {@link #close} does not close the stream below. Not
+ * thread-safe.
  *
  * <pre>
  * length of the sealed chunk (4), negative for the last one | sealed chunk
@@ -44,6 +45,11 @@ final class SealedOutput extends OutputStream {
       filled += now;
       done += now;
     }
+  }
+
+  /** Ends a chunk early, so that a reader of the bytes so far needs none of those that follow. */
+  void endChunk() throws IOException {
+    writeChunk(false);
   }
 
   /** Writes the last chunk. */

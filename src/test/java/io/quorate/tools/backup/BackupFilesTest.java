@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.testkit.Programs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +48,7 @@ class BackupFilesTest {
   private static final int CHUNK_BYTES = SealedOutput.CHUNK_BYTES + 4 + 4;
 
   private static final int FORMAT_BYTES = 17;
+  private static final String UID = "unix:uid";
 
   @TempDir Path folder;
   private final byte[] content = new byte[CONTENT_BYTES];
@@ -97,25 +101,26 @@ class BackupFilesTest {
     files.write(PART, HEAD, out -> out.write(content));
     Path file = folder.resolve(PART.name());
     byte[] good = Files.readAllBytes(file);
-    int begin = FORMAT_BYTES + (encrypted ? BackupKey.SALT_BYTES : 0);
+    int head = FORMAT_BYTES + (encrypted ? BackupKey.SALT_BYTES : 0);
+    int begin = head + Integer.BYTES + java.nio.ByteBuffer.wrap(good).getInt(head);
     int chunk = CHUNK_BYTES + (encrypted ? 12 : 0);
 
     byte[] altered = good.clone();
     altered[begin + chunk + 99] ^= 1;
-    refused(files, file, altered, encrypted ? "chunk 1 was altered" : "chunk 1 has a wrong");
+    refused(files, file, altered, encrypted ? "chunk 2 was altered" : "chunk 2 has a wrong");
 
     byte[] exchanged = good.clone();
     System.arraycopy(good, begin, exchanged, begin + chunk, chunk);
     System.arraycopy(good, begin + chunk, exchanged, begin, chunk);
-    refused(files, file, exchanged, "chunk 0");
+    refused(files, file, exchanged, "chunk 1");
 
     refused(files, file, Arrays.copyOf(good, begin + 2 * chunk), "is truncated");
     byte[] cut = Arrays.copyOf(good, begin + 2 * chunk);
-    // Claims that the second chunk is the last one.
+    // Claims that the second chunk of the content is the last one.
     int length = chunk - 4;
     byte[] negative = java.nio.ByteBuffer.allocate(4).putInt(-length).array();
     System.arraycopy(negative, 0, cut, begin + chunk, 4);
-    refused(files, file, cut, "chunk 1");
+    refused(files, file, cut, "chunk 2");
     refused(files, file, Arrays.copyOf(good, good.length + 1), "there is trailing data");
 
     Files.write(file, good);
@@ -177,6 +182,44 @@ class BackupFilesTest {
         });
     assertThat(read(files, PART)).isEqualTo(content);
     assertThat(new FolderTarget(folder).names()).containsExactly(PART.name());
+  }
+
+  @Test
+  void theHeadOfALargePartIsInItsFirstBytes() throws Exception {
+    BackupFiles files = files(true);
+    files.write(PART, HEAD, out -> out.write(content));
+    Path file = folder.resolve(PART.name());
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 1024));
+    assertThat(files.head(PART).orElseThrow().encode()).isEqualTo(HEAD.encode());
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the user root")
+  void rootGivesItsFilesToTheUserOfTheJob() throws Exception {
+    if (!Files.getAttribute(folder, UID).equals(0)) {
+      Programs.missing("root", "only root can give files away");
+    }
+    BackupFiles files = files(false);
+    Files.setAttribute(folder, UID, 1001);
+    files.write(PART, HEAD, out -> {});
+    assertThat(Files.getAttribute(folder.resolve(PART.name()), UID)).isEqualTo(1001);
+
+    // A volume of Kubernetes belongs to root, and the job writes through its group.
+    Files.setAttribute(folder, UID, 0);
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwx---"));
+    RetentionFile.write(files.target(), Retention.DEFAULT);
+    assertThat(Files.getAttribute(folder.resolve(RetentionFile.NAME), UID)).isEqualTo(1001);
+
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+    assertThatThrownBy(() -> files.write(OTHER, HEAD, out -> {}))
+        .hasMessageContaining("belong to user 1001");
+    assertThat(files.target().names()).containsOnly(PART.name(), RetentionFile.NAME);
+
+    // A job of root keeps its backups to itself, whoever owns the folder.
+    Files.setAttribute(folder, UID, 1001);
+    Files.setAttribute(folder.resolve(PART.name()), UID, 0);
+    files.write(OTHER, HEAD, out -> {});
+    assertThat(Files.getAttribute(folder.resolve(OTHER.name()), UID)).isEqualTo(0);
   }
 
   @Test

@@ -57,7 +57,7 @@ abstract class BackupFixture {
   /** All files but the policy. */
   List<String> names() throws IOException {
     return Folders.names(backups).stream()
-        .filter(name -> !name.equals(RetentionFile.NAME))
+        .filter(name -> !name.startsWith(RetentionFile.NAME))
         .toList();
   }
 

@@ -338,12 +338,12 @@ class BackupHistoryTest extends BackupFixture {
     Callable<BackupPart> job =
         () -> {
           Backup backup = backup(this::save, Clock.systemUTC());
+          Retention.Flags flags = new Retention.Flags(Optional.of(1), Optional.empty(), true);
           for (int i = 0; i < 10; i++) {
             put("a", "1");
-            Retention.Flags flags = new Retention.Flags(Optional.of(1), Optional.empty(), true);
             backup.expire(flags, backup.backUp(flags));
           }
-          return backup.run();
+          return backup.backUp(flags);
         };
     FutureTask<BackupPart> other = new FutureTask<>(job);
     new Thread(other).start();
@@ -383,8 +383,7 @@ class BackupHistoryTest extends BackupFixture {
     backUp();
     assertThat(text.toString()).contains("by a wrong clock");
     long revision = put("a", "2");
-    ahead.checkClock(Optional.of(Instant.now()));
-    ahead.run();
+    ahead.backUp(new Retention.Flags(Optional.empty(), Optional.empty(), false));
     assertThat(last().revision()).isEqualTo(revision);
     assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isZero();
     assertThat(run("backup", "verify", "--target=" + backups, "--work-dir=" + temp)).isZero();

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,17 @@ class ExpiryTest {
       new Retention.Flags(Optional.of(1), Optional.of(Duration.ZERO), false);
   private static final String POLICY =
       "quorate retention 1\nkeep 7\nkeep-for PT2160H\ncrc32c 99ddf32f\n";
+  private static final String PENDING =
+      """
+      quorate pending 1
+      since 2027-01-09T02:00:00Z
+      runs 2
+      last 2027-01-09T02:00:00Z
+      own 2027-01-10T02:00:00Z
+      keep 7
+      pause PT24H
+      crc32c 708d3ee8
+      """;
 
   private final MemoryTarget target = new MemoryTarget();
   private final OneKeyCluster cluster = new OneKeyCluster();
@@ -74,14 +86,227 @@ class ExpiryTest {
     }
   }
 
-  @Test
-  void aSingleRunWithoutFlagsOnlyWarnsInAnOldTarget() throws Exception {
-    addOldChains(1);
-    for (int i = 0; i < 10; i++) {
-      assertThat(run(DAY, ONCE)).isFalse();
-      assertThat(notes).singleElement().asString().contains("Warning", "no retention policy");
+  /** The number of chains after each of {@code days} daily runs without flags; 0 for a failure. */
+  private List<Integer> cron(int days) throws IOException {
+    List<Integer> chains = new ArrayList<>();
+    for (int day = 0; day < days; day++) {
+      try {
+        run(DAY, ONCE);
+        chains.add(bases().size());
+      } catch (BackupException.NotStored e) {
+        chains.add(0);
+      }
     }
-    assertThat(bases()).hasSize(11);
+    return chains;
+  }
+
+  @Test
+  void aCronJobWithoutFlagsReturnsToSevenChains() throws Exception {
+    addOldChains(7);
+    assertThat(run(DAY, ONCE)).isFalse();
+    assertThat(notes).singleElement().asString().contains("Warning", "no retention policy");
+    assertThat(cron(4)).containsExactly(9, 7, 7, 7);
+    assertThat(target.files).doesNotContainKey(PendingPolicy.NAME);
+  }
+
+  @Test
+  void aCronJobRecoversOnTheSmallestVolumeThatItCouldHave() throws Exception {
+    addOldChains(7);
+    target.limitBases(8);
+    assertThat(cron(4)).containsExactly(8, 0, 7, 7);
+  }
+
+  @Test
+  void aRunThatIsKilledAfterItsBaseIsNotTakenForAnotherJob() throws Exception {
+    addOldChains(7);
+    target.fault =
+        request -> {
+          if (target.bases() > 7) {
+            throw new CancellationException("killed");
+          }
+        };
+    assertThatThrownBy(() -> run(DAY, ONCE)).hasMessage("killed");
+    target.fault = request -> {};
+    assertThat(cron(2)).containsExactly(9, 7);
+  }
+
+  @Test
+  void theBackupsOfAFormerClusterDoNotProlongTheWait() throws Exception {
+    addOldChains(1);
+    cluster.id++;
+    cluster.time = cluster.time.plus(Duration.ofDays(100));
+    addOldChains(7);
+    assertThat(cron(3)).containsExactly(9, 10, 8);
+  }
+
+  @Test
+  void aTargetThatHasOutgrownTheDefaultStopsGrowingAfterAWeek() throws Exception {
+    addOldChains(20);
+    assertThat(cron(9)).containsExactly(21, 22, 23, 24, 25, 26, 27, 20, 20);
+  }
+
+  @Test
+  void aYoungTargetGetsNoPolicyBeforeItNeedsOne() throws Exception {
+    addOldChains(1);
+    assertThat(cron(7)).endsWith(8);
+    assertThat(target.listing().hasPolicy()).isFalse();
+    assertThat(cron(1)).containsExactly(7);
+  }
+
+  @Test
+  void manyManualBasesInOneDayDeleteNothing() throws Exception {
+    addOldChains(7);
+    cluster.time = cluster.time.plus(Duration.ofDays(30));
+    for (int i = 0; i < 24; i++) {
+      cluster.compact();
+      assertThat(run(Duration.ofHours(1), ONCE)).isFalse();
+    }
+    assertThat(bases()).hasSize(31);
+  }
+
+  @Test
+  void dailyManualBackupsDeleteNothingBesideAMonthlyJobOfAnEarlierRelease() throws Exception {
+    after(DAY).run();
+    after(Duration.ofDays(30)).run();
+    List<BackupPart> first = target.listing().parts();
+    for (int month = 0; month < 4; month++) {
+      assertThat(cron(29)).isSorted();
+      after(DAY).run();
+      // Its period passes, and with it the only pause that the names show.
+      first.forEach(part -> target.files.remove(part.name()));
+    }
+    assertThat(target.listing().hasPolicy()).isFalse();
+  }
+
+  @Test
+  void noticesAnEarlierReleaseThatAlwaysStartsAtTheSameTime() throws Exception {
+    addOldChains(7);
+    for (int day = 0; day < 12; day++) {
+      BackupPart foreign = BackupPart.base(2, 1, cluster.time.plus(DAY).minusSeconds(1));
+      cluster.duringSnapshot = () -> target.files.put(foreign.name(), new byte[0]);
+      assertThat(run(DAY, ONCE)).isFalse();
+    }
+  }
+
+  @Test
+  void continuesTheEvidenceInFormatOneUnlessItIsDamaged() throws Exception {
+    addOldChains(7);
+    cron(2);
+    assertThat(target.files.get("quorate.retention-pending")).asString(UTF_8).isEqualTo(PENDING);
+    target.files.put(PendingPolicy.NAME, PENDING.replace("runs 2", "runs 3").getBytes(UTF_8));
+    assertThat(cron(1)).containsExactly(10);
+  }
+
+  @Test
+  void aFullTargetFirstLosesWhatHasExpired() throws Exception {
+    addOldChains(9);
+    target.fill();
+    assertThatThrownBy(() -> run(DAY, ONCE)).hasMessageStartingWith("no room for");
+    assertThat(notes).anyMatch(note -> note.contains("give --keep"));
+    assertThatThrownBy(() -> run(DAY, keep(9))).hasMessageStartingWith("no room for");
+    assertThat(bases()).hasSize(9);
+    assertThat(run(DAY, keep(7))).isTrue();
+    assertThat(bases()).hasSize(7).last().extracting(BackupPart::time).isEqualTo(cluster.time);
+  }
+
+  @Test
+  void aFullTargetKeepsTheNewestIntactChainUntilANewBaseIsVerified() throws Exception {
+    addOldChains(4);
+    List<BackupPart> old = bases();
+    damage(old.get(3));
+    target.isFull = name -> true;
+    assertThatThrownBy(() -> run(Duration.ofHours(1), BOTH)).hasMessageStartingWith("no room for");
+    assertThat(bases()).containsExactly(old.get(2), old.get(3));
+    assertThat(notes).anyMatch(note -> note.startsWith("Warning: cannot verify chain"));
+    target.isFull = name -> false;
+    run(Duration.ofHours(1), BOTH);
+    assertThat(bases()).containsExactly(old.get(2), old.get(3));
+    run(DAY, BOTH);
+    assertThat(bases()).hasSize(1);
+  }
+
+  @Test
+  void doesNotContinueAChainThatItHasFoundDamaged() throws Exception {
+    addOldChains(4);
+    damage(bases().get(3));
+    target.fill();
+    run(Duration.ofHours(1), BOTH);
+    assertThat(bases()).extracting(BackupPart::time).containsExactly(cluster.time);
+  }
+
+  @Test
+  void aFullTargetWithoutAnIntactChainLosesNothing() throws Exception {
+    addOldChains(3);
+    bases().forEach(this::damage);
+    target.fill();
+    assertThatThrownBy(() -> run(DAY, BOTH)).hasMessageStartingWith("no room for");
+    assertThat(bases()).hasSize(3);
+  }
+
+  /** Leaves the head alone, which is all that an incremental backup reads of a base. */
+  private void damage(BackupPart base) {
+    byte[] bytes = target.files.get(base.name());
+    bytes[bytes.length - 1] ^= 1;
+  }
+
+  @Test
+  void aFullTargetKeepsLostWrites() throws Exception {
+    addOldChains(5);
+    List<BackupPart> old = bases();
+    cluster.returnTo(2);
+    target.fill();
+    run(DAY, BOTH);
+    assertThat(bases()).containsAll(old.subList(1, 5)).doesNotContain(old.get(0));
+  }
+
+  @Test
+  void aBucketThatRefusesToReplaceThePolicyStillExpiresChains() throws Exception {
+    run(DAY, keep(1));
+    target.isFull = RetentionFile.NAME::equals;
+    assertThat(run(DAY, ONCE)).isTrue();
+    assertThat(bases()).hasSize(1);
+  }
+
+  @Test
+  void seesThePolicyAndTheMarksThatArriveDuringItsBase() throws Exception {
+    addOldChains(3);
+    cluster.duringSnapshot = () -> target.files.put(RetentionFile.NAME, POLICY.getBytes(UTF_8));
+    run(DAY, keep(1));
+    assertThat(bases()).hasSize(4);
+    BackupPart marked = bases().get(1);
+    cluster.duringSnapshot = () -> target.files.put(marked.markName(), new byte[0]);
+    run(DAY, BOTH);
+    assertThat(bases()).hasSize(2).startsWith(marked);
+  }
+
+  @Test
+  void twoRunsDoNotEachDeleteTheChainThatTheOtherKeepsForADay() throws Exception {
+    addOldChains(2);
+    List<BackupPart> old = bases();
+    cluster.compact();
+    after(DAY).run();
+    cluster.compact();
+    cluster.duringSnapshot =
+        () -> target.files.keySet().removeIf(name -> name.startsWith(old.get(0).chainName()));
+    run(Duration.ofHours(1), keep(2));
+    assertThat(bases()).contains(old.get(1));
+  }
+
+  @Test
+  void eachRunListsTheTargetOnce() throws Exception {
+    addOldChains(7);
+    List<String> requests = new ArrayList<>();
+    target.fault = requests::add;
+    for (int i = 0; i < 10; i++) {
+      requests.clear();
+      run(Duration.ofHours(12), ONCE);
+      assertThat(requests).containsOnlyOnce("list");
+    }
+    assertThat(bases()).hasSize(7);
+    assertThat(requests).filteredOn(request -> request.startsWith("find")).hasSize(2);
+    requests.clear();
+    run(Duration.ofMinutes(1), ONCE);
+    assertThat(requests).noneMatch(request -> request.startsWith("find"));
   }
 
   @Test

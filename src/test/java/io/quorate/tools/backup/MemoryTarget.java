@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A target in memory, whose requests can fail. For one thread. */
 final class MemoryTarget implements BackupTarget {
@@ -20,6 +21,9 @@ final class MemoryTarget implements BackupTarget {
   final SortedMap<String, byte[]> files = new TreeMap<>();
   Fault fault = request -> {};
 
+  /** Whether a file that is not empty has no room beside the present ones. */
+  Predicate<String> isFull = name -> false;
+
   @Override
   public List<String> names() throws IOException {
     fault.before("list");
@@ -27,10 +31,21 @@ final class MemoryTarget implements BackupTarget {
   }
 
   @Override
+  public List<String> names(String prefix, String after) throws IOException {
+    fault.before("find " + prefix);
+    return files.keySet().stream()
+        .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+        .toList();
+  }
+
+  @Override
   public void write(String name, Content content) throws IOException {
     fault.before("write " + name);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     content.writeTo(out);
+    if (out.size() > 0 && isFull.test(name)) {
+      throw new BackupException.NotStored("no room for " + name, new IOException());
+    }
     files.put(name, out.toByteArray());
   }
 
@@ -58,6 +73,27 @@ final class MemoryTarget implements BackupTarget {
   @Override
   public void close() {
     // Holds nothing open.
+  }
+
+  /** Leaves room for {@code count} bases, and for small files. */
+  void limitBases(long count) {
+    isFull = name -> name.endsWith(".base") && bases() >= count;
+  }
+
+  /** Takes no byte until a base is deleted. */
+  void fill() {
+    long count = bases();
+    isFull = name -> bases() >= count;
+    fault =
+        request -> {
+          if (bases() < count) {
+            isFull = name -> false;
+          }
+        };
+  }
+
+  long bases() {
+    return files.keySet().stream().filter(name -> name.endsWith(".base")).count();
   }
 
   Listing listing() {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -33,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A year of {@link Backup} in virtual time. After each run, the files must give all states that the
- * manual promises. With an odd seed, the year begins with a job that stores no policy, as up to
- * 0.4.0. {@code -Dbackup.seeds=11-20} runs other seeds.
+ * manual promises. The seed chooses the {@link Start}. {@code -Dbackup.seeds=11-20} runs other
+ * seeds.
  */
 @Tag("slow")
 class RetentionYearTest {
@@ -42,12 +43,13 @@ class RetentionYearTest {
       new Retention.Flags(Optional.empty(), Optional.empty(), false);
   private static final Duration CLOCK_ERROR = Duration.ofDays(400);
   private static final Duration OUTAGE = Duration.ofDays(9);
+  private static final Duration LIFETIME = Duration.ofDays(40);
   private static final int LOG_LINES_MAX = 30;
 
   @Test
   void keepsWhatTheManualPromises(@TempDir Path temp) {
     for (long seed :
-        Seeds.range(System.getProperty("backup.seeds", "1-" + Scale.of(2, 8))).toArray()) {
+        Seeds.range(System.getProperty("backup.seeds", "1-" + Scale.of(4, 12))).toArray()) {
       Year year = new Year(seed, temp);
       try {
         year.live();
@@ -60,6 +62,15 @@ class RetentionYearTest {
     }
   }
 
+  /** The job of the first weeks. Up to 0.4.0, it stores no policy. */
+  private enum Start {
+    NEW_JOB,
+    OLD_JOB_WITH_PERIOD,
+    OLD_CRON_JOB,
+    /** As the last one, but 0.5.0 has deleted nothing. */
+    OVERGROWN_CRON_JOB
+  }
+
   /** What a part contains, and the key that opens it. */
   private record Content(BackupKey key, PartHead head, List<MvccKeyValue> states) {}
 
@@ -69,12 +80,16 @@ class RetentionYearTest {
     private final OneKeyCluster cluster = new OneKeyCluster();
     private final List<BackupKey> keys = new ArrayList<>();
     private final Map<BackupPart, Content> contents = new HashMap<>();
+    private final IdentityHashMap<byte[], Instant> policyWrites = new IdentityHashMap<>();
+    private final Start start;
     private final Random random;
     private final Path temp;
     private Instant now = cluster.time;
     private Duration baseEvery = Duration.ofDays(1);
     private Instant formerKeptUntil = Instant.MAX;
     private boolean isOldJob;
+    private boolean isByHand;
+    private boolean isUpgrading;
     private Retention.Flags job = NO_FLAGS;
     private int keep = 7;
     private Duration keepFor = Duration.ZERO;
@@ -89,20 +104,27 @@ class RetentionYearTest {
     Year(long seed, Path temp) {
       this.random = new Random(seed * 0x9E3779B97F4A7C15L);
       this.temp = temp;
-      this.isOldJob = seed % 2 == 1;
+      this.start = Start.values()[(int) (seed % Start.values().length)];
+      this.isOldJob = start != Start.NEW_JOB;
     }
 
     void live() throws IOException {
       Instant begin = now;
       changeKey();
-      if (isOldJob) {
+      if (start == Start.OLD_JOB_WITH_PERIOD) {
         keepFor = Duration.ofDays(90);
         job = new Retention.Flags(Optional.empty(), Optional.of(keepFor), true);
       }
       while (now.isBefore(begin.plus(365, DAYS))) {
         long day = DAYS.between(begin, now);
-        isOldJob &= day < 20;
+        if (isOldJob && day >= 20) {
+          upgrade();
+        }
         run(job);
+        applyLifecycleRule();
+        if (start == Start.OLD_JOB_WITH_PERIOD && isOldJob) {
+          runByHand();
+        }
         if (now.isAfter(formerKeptUntil)) {
           deleteFormerClusters();
         }
@@ -113,9 +135,61 @@ class RetentionYearTest {
       }
     }
 
+    /** A job without flags must get a policy by itself, on a volume with little room. */
+    private void upgrade() throws IOException {
+      log.add("the job is upgraded");
+      isOldJob = false;
+      if (start == Start.OLD_JOB_WITH_PERIOD) {
+        return;
+      }
+      isUpgrading = true;
+      int had = own().size();
+      boolean isOvergrown = start == Start.OVERGROWN_CRON_JOB;
+      target.limitBases(had + (isOvergrown ? 7 : 2));
+      for (int day = 0; day < 9; day++) {
+        now = now.plus(1, DAYS);
+        run(job);
+      }
+      target.isFull = name -> false;
+      isUpgrading = false;
+      keep = RetentionFile.read(target, target.listing()).orElseThrow().chains();
+      assertThat(keep).as("the adopted policy").isBetween(7, isOvergrown ? had : 7);
+      assertThat(own()).as("the chains after the upgrade").hasSizeLessThanOrEqualTo(had);
+    }
+
+    /** What a job of 0.4.0 without flags does; it keeps no daily restore points. */
+    private void keepSevenChains() {
+      days.clear();
+      List<Chain> all = Chain.of(target.listing().parts());
+      for (Chain chain : all.subList(0, Math.max(0, all.size() - 7))) {
+        log.add("deleting chain " + chain.base().chainName());
+        target.files.keySet().removeIf(name -> name.startsWith(chain.base().chainName()));
+      }
+    }
+
+    /** The volume is full to the last byte, and the operator shortens the policy. */
+    private void fillTarget() throws IOException {
+      log.add("the target is full");
+      target.fill();
+      changePolicy();
+      target.isFull = name -> false;
+      // Neither a backup nor the policy fits if nothing has expired.
+      run(new Retention.Flags(Optional.of(keep), Optional.of(keepFor), false));
+    }
+
+    /** A rule of the bucket deletes by age. Only the policy is watched, by its identity. */
+    private void applyLifecycleRule() {
+      byte[] policy = target.files.get(RetentionFile.NAME);
+      if (policy != null
+          && policyWrites.computeIfAbsent(policy, first -> now).isBefore(now.minus(LIFETIME))) {
+        log.add("a lifecycle rule deletes the policy");
+        target.files.remove(RetentionFile.NAME);
+      }
+    }
+
     private void step(int choice, boolean mayChangePolicy) throws IOException {
       if (choice < 10) {
-        run(NO_FLAGS);
+        runByHand();
       } else if (choice < 14) {
         for (int i = random.nextInt(20); i >= 0; i--) {
           cluster.compact();
@@ -129,6 +203,12 @@ class RetentionYearTest {
       } else if (!isOldJob) {
         rareStep(random.nextInt(400), mayChangePolicy);
       }
+    }
+
+    private void runByHand() throws IOException {
+      isByHand = true;
+      run(NO_FLAGS);
+      isByHand = false;
     }
 
     private void rareStep(int choice, boolean mayChangePolicy) throws IOException {
@@ -152,6 +232,8 @@ class RetentionYearTest {
         overlap();
       } else if (choice < 70 && mayChangePolicy) {
         changePolicy();
+      } else if (choice < 80 && mayChangePolicy) {
+        fillTarget();
       }
     }
 
@@ -275,14 +357,17 @@ class RetentionYearTest {
       Backup backup = backup(now.plus(jobError));
       boolean isComplete = false;
       try {
-        if (isOldJob && flags.equals(job)) {
+        if (isOldJob && !isByHand) {
           backup.run();
+          if (start == Start.OLD_CRON_JOB) {
+            keepSevenChains();
+          }
         } else {
           backup.expire(flags, backup.backUp(flags));
         }
         recent.put(state, now);
         isComplete = true;
-      } catch (CancellationException e) {
+      } catch (CancellationException | BackupException.NotStored e) {
         log.add(String.valueOf(e.getMessage()));
       }
       target.fault = request -> {};
@@ -296,7 +381,9 @@ class RetentionYearTest {
         assertThat(states(last.chain())).contains(state);
         if (jobError.isZero() && clusterError.isZero()) {
           days.add(now.truncatedTo(DAYS));
-          checkSpace(listing);
+          if (!isOldJob && !isUpgrading) {
+            checkSpace(listing);
+          }
         }
       }
       checkPromises();

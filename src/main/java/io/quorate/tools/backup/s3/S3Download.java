@@ -11,7 +11,11 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** Reads an object range by range, so that a lost connection costs one of them. */
 final class S3Download extends InputStream {
-  private static final int RANGE_BYTES = 8 << 20;
+  /** Most readers want only the head of a part, so the ranges begin short and grow. */
+  private static final int FIRST_RANGE_BYTES = 64 << 10;
+
+  private static final int RANGE_GROWTH = 16;
+  private static final int RANGE_BYTES_MAX = 8 << 20;
   private static final int RANGE_NOT_SATISFIABLE = 416;
   private static final Pattern RANGE = Pattern.compile("bytes (\\d{1,18})-\\d+/(\\d{1,18}|\\*)");
 
@@ -49,11 +53,12 @@ final class S3Download extends InputStream {
   }
 
   private void readRange() throws BackupException {
+    long length = Math.min(Math.max(FIRST_RANGE_BYTES, next * RANGE_GROWTH), RANGE_BYTES_MAX);
     GetObjectRequest request =
         GetObjectRequest.builder()
             .bucket(bucket.name())
             .key(bucket.prefix() + name)
-            .range("bytes=" + next + "-" + (next + RANGE_BYTES - 1))
+            .range("bytes=" + next + "-" + (next + length - 1))
             .build();
     try {
       accept(bucket.call("failed to return " + name, s3 -> s3.getObjectAsBytes(request)));

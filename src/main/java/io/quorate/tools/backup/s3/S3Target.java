@@ -34,13 +34,22 @@ public final class S3Target implements BackupTarget {
     return new S3Target(options, SdkClients.PAUSES, S3Upload.PART_BYTES);
   }
 
-  /** Fails unless the listing is whole, since a missing name would hide the newest backups. */
   @Override
   public List<String> names() throws BackupException {
+    return names("", "");
+  }
+
+  /** Fails unless the listing is whole, since a missing name would hide the newest backups. */
+  @Override
+  public List<String> names(String prefix, String after) throws BackupException {
     List<String> names = new ArrayList<>();
     Set<String> tokens = new HashSet<>();
     ListObjectsV2Request.Builder request =
-        ListObjectsV2Request.builder().bucket(bucket.name()).prefix(bucket.prefix()).delimiter("/");
+        ListObjectsV2Request.builder().bucket(bucket.name()).delimiter("/");
+    request.prefix(bucket.prefix() + prefix);
+    if (!after.isEmpty()) {
+      request.startAfter(bucket.prefix() + after);
+    }
     while (tokens.size() < PAGES_MAX) {
       ListObjectsV2Response page =
           bucket.call("cannot be listed", s3 -> s3.listObjectsV2(request.build()));
@@ -50,7 +59,9 @@ public final class S3Target implements BackupTarget {
       page.contents().stream()
           .map(S3Object::key)
           .filter(this::isOwn)
-          .forEach(key -> names.add(nameOf(key)));
+          .map(S3Target::nameOf)
+          .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
+          .forEach(names::add);
       String next = page.nextContinuationToken();
       boolean hasNext = next != null && !next.isEmpty();
       if (page.isTruncated() == null ? !hasNext : !page.isTruncated()) {
@@ -66,7 +77,11 @@ public final class S3Target implements BackupTarget {
 
   @Override
   public void write(String name, Content content) throws IOException {
-    S3Upload.write(bucket, name, partBytes, content);
+    try {
+      S3Upload.write(bucket, name, partBytes, content);
+    } catch (Bucket.Failed e) {
+      throw new BackupException.NotStored(String.valueOf(e.getMessage()), e);
+    }
   }
 
   @Override

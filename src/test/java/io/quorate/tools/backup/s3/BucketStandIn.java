@@ -281,8 +281,9 @@ final class BucketStandIn implements AutoCloseable {
   }
 
   private Response list(Map<String, String> query) {
+    String after = query.getOrDefault("start-after", "");
     List<String> rest =
-        objects.tailMap(query.getOrDefault("continuation-token", ""), false).keySet().stream()
+        objects.tailMap(query.getOrDefault("continuation-token", after), false).keySet().stream()
             .filter(key -> key.startsWith(query.get("prefix")))
             .toList();
     String entries =

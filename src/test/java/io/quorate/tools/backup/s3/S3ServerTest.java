@@ -210,6 +210,10 @@ class S3ServerTest {
       released(member, "--keep-for=90d", "--command-timeout=60s");
       for (int i = 0; i < 9; i++) {
         client.put("k", "v" + i).toCompletableFuture().join();
+        if (i == 7) {
+          // Without its next run, the others would count as the job.
+          released(member, "--keep-for=90d", "--command-timeout=60s");
+        }
         backup(member, base);
       }
       assertThat(backup(member, "--keep-for=90d")).doesNotContain("deleting");

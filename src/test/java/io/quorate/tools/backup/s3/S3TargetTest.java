@@ -92,6 +92,35 @@ class S3TargetTest {
     assertThat(target.names()).containsExactly("a", "b", "d", "e");
   }
 
+  @Test
+  void asksOnlyForTheNamesThatItNeeds() throws Exception {
+    for (String name : List.of("a1", "b1", "b2", "b3", "b4", "b5", "c1", "c2")) {
+      bucket.objects.put("p/" + name, new byte[0]);
+    }
+    assertThat(target.names("b", "b4")).containsExactly("b5");
+    assertThat(bucket.requests).hasSize(1);
+  }
+
+  @Test
+  void beginsWithAShortRange() throws Exception {
+    byte[] large = random(2 << 20);
+    bucket.objects.put("p/large", large);
+    try (InputStream in = target.read("large")) {
+      in.readNBytes(1000);
+    }
+    assertThat(bucket.requests).hasSize(1);
+    assertThat(bucket.last().header("Range")).isEqualTo("bytes=0-65535");
+    assertThat(read(target, "large")).isEqualTo(large);
+    assertThat(bucket.requests).hasSize(4);
+  }
+
+  @Test
+  void aRefusedObjectMayMeanAFullBucket() {
+    bucket.answer(Call.PUT, error(403, "QuotaExceeded"));
+    assertThatThrownBy(() -> target.write("small", out -> out.write(1)))
+        .isInstanceOf(BackupException.NotStored.class);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"<html><body>Welcome</body></html>", "<html><br></html>", "", "OK"})
   void otherPageIsNoEmptyBucket(String page) {

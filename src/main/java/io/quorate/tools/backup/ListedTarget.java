@@ -1,0 +1,82 @@
+package io.quorate.tools.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A target that is listed once for each run, since object stores bill every page. The names follow
+ * the run's own writes and deletions, and gain what a query for some names finds. For one thread.
+ */
+final class ListedTarget implements BackupTarget {
+  private final BackupTarget target;
+  private Consumer<BackupPart> writes = part -> {};
+  private @Nullable Set<String> names;
+
+  ListedTarget(BackupTarget target) {
+    this.target = target;
+  }
+
+  /** Begins a run. */
+  void forget() {
+    names = null;
+    writes = part -> {};
+  }
+
+  /** For the rest of this run, tells {@code listener} of each part before it is written. */
+  void announceTo(Consumer<BackupPart> listener) {
+    writes = listener;
+  }
+
+  private Set<String> known() throws IOException {
+    if (names == null) {
+      names = new HashSet<>(target.names());
+    }
+    return names;
+  }
+
+  @Override
+  public List<String> names() throws IOException {
+    return List.copyOf(known());
+  }
+
+  @Override
+  public List<String> names(String prefix, String after) throws IOException {
+    List<String> found = target.names(prefix, after);
+    known().addAll(found);
+    return found;
+  }
+
+  @Override
+  public void write(String name, Content content) throws IOException {
+    BackupPart.parse(name).ifPresent(writes);
+    target.write(name, content);
+    known().add(name);
+  }
+
+  @Override
+  public InputStream read(String name) throws IOException {
+    return target.read(name);
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    target.delete(name);
+    known().remove(name);
+  }
+
+  @Override
+  public void deleteUnfinished(Instant since, Consumer<String> deleted) throws IOException {
+    target.deleteUnfinished(since, deleted);
+  }
+
+  @Override
+  public void close() {
+    target.close();
+  }
+}
