@@ -175,6 +175,44 @@ tests:
           - labels: '{alertname="QuorateMemberLagging", severity="warning", job="quorate-etcd-a", instance="m2"}'
             value: 1
 
+  - name: a member that is behind must gain, or be in one of its first snapshots
+    interval: 1m
+    input_series:
+      - series: etcd_server_proposals_committed_total{job="quorate-etcd-a", instance="leader"}
+        values: 9000+100x30
+      - series: etcd_server_is_leader{job="quorate-etcd-a", instance="leader"}
+        values: 1x30
+      - series: etcd_server_proposals_applied_total{job="quorate-etcd-a", instance="gaining"}
+        values: 0+150x30
+      - series: etcd_server_has_leader{job="quorate-etcd-a", instance="gaining"}
+        values: 1x30
+      - series: etcd_server_proposals_applied_total{job="quorate-etcd-a", instance="slow"}
+        values: 0+90x30
+      - series: etcd_server_has_leader{job="quorate-etcd-a", instance="slow"}
+        values: 1x30
+      - series: etcd_server_proposals_applied_total{job="quorate-etcd-a", instance="receiving"}
+        values: 0x30
+      - series: etcd_server_has_leader{job="quorate-etcd-a", instance="receiving"}
+        values: 1x30
+      - series: etcd_server_proposals_applied_total{job="quorate-etcd-a", instance="looping"}
+        values: 0x30
+      - series: etcd_server_has_leader{job="quorate-etcd-a", instance="looping"}
+        values: 1x30
+      - series: etcd_network_snapshot_receive_inflights_total{job="quorate-etcd-a", instance="receiving", From="1"}
+        values: 1x30
+      - series: etcd_network_snapshot_receive_inflights_total{job="quorate-etcd-a", instance="looping", From="1"}
+        values: 1x30
+      - series: etcd_network_snapshot_receive_success{job="quorate-etcd-a", instance="looping", From="1"}
+        values: 0 0 1 1 2 2 3x24
+    promql_expr_test:
+      - expr: ALERTS{alertname="QuorateMemberNotCatchingUp", alertstate="firing"}
+        eval_time: 25m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateMemberNotCatchingUp", alertstate="firing", severity="critical", job="quorate-etcd-a", instance="looping"}'
+            value: 1
+          - labels: 'ALERTS{alertname="QuorateMemberNotCatchingUp", alertstate="firing", severity="critical", job="quorate-etcd-a", instance="slow"}'
+            value: 1
+
   - name: a rolling restart may change the leader five times
     interval: 1m
     input_series:

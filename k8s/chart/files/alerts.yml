@@ -67,6 +67,29 @@ groups:
           summary: Member {{ $labels.instance }} is more than a minute behind its cluster.
           runbook: docs/operate/runbook.md#quoratememberlagging
 
+      # The applied index stands still during a snapshot, so only repeated snapshots count.
+      - alert: QuorateMemberNotCatchingUp
+        expr: |
+          etcd_server_proposals_applied_total{job=~"quorate-etcd.*"}
+            < on (namespace, job) group_left ()
+          max by (namespace, job) (etcd_server_proposals_committed_total{job=~"quorate-etcd.*"} offset 1m)
+          and etcd_server_has_leader{job=~"quorate-etcd.*"} == 1
+          and on (namespace, job, instance) (
+            increase(etcd_server_proposals_applied_total{job=~"quorate-etcd.*"}[5m])
+              <= on (namespace, job) group_left ()
+            min by (namespace, job) (increase(etcd_server_proposals_committed_total{job=~"quorate-etcd.*"}[5m]) and etcd_server_is_leader == 1)
+            unless on (namespace, job, instance)
+            max_over_time(etcd_network_snapshot_receive_inflights_total{job=~"quorate-etcd.*"}[5m]) > 0
+            or increase(etcd_network_snapshot_receive_success{job=~"quorate-etcd.*"}[6h]) > 2
+            or increase(etcd_network_snapshot_receive_failures{job=~"quorate-etcd.*"}[1h]) > 5
+          )
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: Member {{ $labels.instance }} is behind its cluster, and is not gaining.
+          runbook: docs/operate/runbook.md#quoratemembernotcatchingup
+
       # A rolling restart of five members can change the leader five times.
       - alert: QuorateLeaderChanges
         expr: |

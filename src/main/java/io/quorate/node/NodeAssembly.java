@@ -307,8 +307,7 @@ final class NodeAssembly {
     return new SnapshotStore(
         disk,
         () -> disk.importBytes() + alarmCluster.unwrittenBytes(),
-        holds,
-        maintenance::checkpointBehindCompaction,
+        maintenance::checkpoint,
         new SnapshotRoom(diskSpace, clock::nanoTime),
         corruption::snapshotReceived,
         this::requestCount,
@@ -468,6 +467,7 @@ final class NodeAssembly {
             cluster,
             new RaftEvents(),
             diskSpace,
+            disk::diskBytes,
             claim(HeapUse.LOG),
             clock));
   }

@@ -66,11 +66,6 @@ public final class StoreMaintenance {
     return done;
   }
 
-  /** {@link #checkpoint}, and no step of a compaction that began before is still running. */
-  CompletionStage<Checkpointer.Done> checkpointBehindCompaction() {
-    return checkpoint().thenCompose(index -> Checkpointer.barrier(actors.checkpointer()));
-  }
-
   /** Copies the store into a smaller file; completes when that one is in use. */
   public CompletionStage<Checkpointer.Done> defragment() {
     if (space.isWriteWaiting()) {

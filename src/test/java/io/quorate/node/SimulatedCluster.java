@@ -3,6 +3,7 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.NodeLimits;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.MembersClient;
 import io.quorate.node.members.MembersClients;
@@ -42,6 +43,8 @@ abstract class SimulatedCluster extends TestCluster {
   /** What members are told of TLS; the simulated network has none. */
   TlsContext peerTls = TlsContext.none();
 
+  NodeLimits limits = NodeLimits.DEFAULT;
+
   private final VirtualTime time = world.time();
   private long urls;
 
@@ -70,6 +73,7 @@ abstract class SimulatedCluster extends TestCluster {
     NodeSettings.Peers peers = new NodeSettings.Peers(List.of(), peerTls);
     return machine.launch(
         settings(cluster, id, disk.exportedLog, disk.store, peers),
+        limits,
         () -> unixMillis() + skews.getOrDefault(id, Duration.ZERO).toMillis());
   }
 

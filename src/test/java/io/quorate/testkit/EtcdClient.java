@@ -30,6 +30,8 @@ import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.MemberRemoveResponse;
+import io.quorate.proto.etcd.MoveLeaderRequest;
+import io.quorate.proto.etcd.MoveLeaderResponse;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.PutResponse;
 import io.quorate.proto.etcd.RangeRequest;
@@ -127,6 +129,11 @@ public final class EtcdClient implements AutoCloseable {
           "Maintenance/Defragment",
           DefragmentRequest.getDefaultInstance(),
           DefragmentResponse.getDefaultInstance());
+  public static final MethodDescriptor<MoveLeaderRequest, MoveLeaderResponse> MOVE_LEADER =
+      unary(
+          "Maintenance/MoveLeader",
+          MoveLeaderRequest.getDefaultInstance(),
+          MoveLeaderResponse.getDefaultInstance());
   public static final MethodDescriptor<WatchRequest, WatchResponse> WATCH =
       method(
           MethodType.BIDI_STREAMING,

@@ -2,6 +2,7 @@ package io.quorate.testkit;
 
 import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.HashKVRequest;
+import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
@@ -47,6 +48,18 @@ public final class GrpcCalls {
         }
       }
     }
+  }
+
+  /** Makes another one of {@code running} the leader, and returns it. */
+  public static ServerProcess changeLeader(List<ServerProcess> running) {
+    ServerProcess leader = leader(running);
+    ServerProcess next = running.stream().filter(it -> it != leader).findFirst().orElseThrow();
+    try (EtcdClient client = new EtcdClient(leader.endpoint())) {
+      client.call(
+          EtcdClient.MOVE_LEADER,
+          MoveLeaderRequest.newBuilder().setTargetID(memberId(next)).build());
+    }
+    return next;
   }
 
   public static long memberId(ServerProcess server) {

@@ -6,7 +6,10 @@ import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.cluster.Network;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.DefragmentRequest;
+import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.StatusRequest;
+import io.quorate.proto.etcd.StatusResponse;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -14,6 +17,7 @@ import java.net.URI;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
@@ -34,7 +38,9 @@ final class Injection implements Closeable {
   /** 8 MB: more than a store has free inside its file, and the size of an unread response. */
   private static final int BALLAST_KEYS = 400;
 
-  /** More entries than etcd keeps for a follower, and more bytes than Quorate does. */
+  /**
+   * More entries than etcd keeps for a follower, and more bytes than a new leader of Quorate has.
+   */
   private static final int BACKLOG_KEYS = 20_000;
 
   private static final int UNREAD_RESPONSES = 100;
@@ -62,6 +68,7 @@ final class Injection implements Closeable {
       case SNAPSHOT -> {
         victim.kill();
         cluster.write(other, "backlog/", BACKLOG_KEYS, VALUE);
+        changeLeader();
       }
       default -> {}
     }
@@ -165,6 +172,19 @@ final class Injection implements Closeable {
         throw new IOException(victim.name() + " has not repaired its store\n" + victim.logTail());
       }
     }
+  }
+
+  /** The former leader may have kept the whole backlog for the victim. */
+  private void changeLeader() throws IOException {
+    List<MemberProcess> running = cluster.others(victim);
+    List<StatusResponse> all = new ArrayList<>();
+    for (MemberProcess member : running) {
+      all.add(cluster.call(member, RpcMethods.STATUS, StatusRequest.getDefaultInstance()));
+    }
+    int leader = all.get(0).getLeader() == all.get(0).getHeader().getMemberId() ? 0 : 1;
+    long next = all.get(1 - leader).getHeader().getMemberId();
+    MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
+    var unused = cluster.call(running.get(leader), RpcMethods.MOVE_LEADER, move);
   }
 
   private void defragment() throws IOException {

@@ -22,7 +22,7 @@ public enum Outage {
   RESTART(""),
   BLACK_HOLE(""),
   RESTART_ALL(""),
-  SNAPSHOT("rows of a snapshot|applied snapshot"),
+  SNAPSHOT("sent a snapshot|rows of a snapshot|applied snapshot"),
   DEFRAGMENT("defragment");
 
   /** Whom a fault hits. */

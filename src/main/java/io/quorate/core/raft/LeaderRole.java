@@ -57,7 +57,6 @@ final class LeaderRole extends RaftRole {
     if (!checkQuorum() || !checkTransfer()) {
       return;
     }
-    replicator.tick();
     if (heartbeatElapsed >= core.config().heartbeatTicks()) {
       heartbeatElapsed = 0;
       replicator.sendHeartbeats(reads.round());
@@ -185,9 +184,7 @@ final class LeaderRole extends RaftRole {
         "membership change %d overlaps an earlier one",
         log.last() + 1);
     for (Bytes payload : payloads) {
-      LogEntry entry = new LogEntry(core.term(), log.last() + 1, kind, payload);
-      log.add(entry);
-      replicator.appended(entry.sizeBytes());
+      log.add(new LogEntry(core.term(), log.last() + 1, kind, payload));
     }
   }
 

@@ -17,13 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class Replicator {
   /**
    * The limit for appends that may be rejected, since the leader does not know yet up to where the
-   * logs match, and for appends to a throttled member.
+   * logs match.
    */
-  private static final int SMALL_APPEND_BYTES_MAX = 64 << 10;
+  private static final int PROBE_BYTES_MAX = 64 << 10;
 
   private final RaftCore core;
   private final RaftConfig.Limits limits;
-  private final CatchUpThrottle catchUp = new CatchUpThrottle();
   private Progress[] all = new Progress[0];
   private @Nullable Progress self;
 
@@ -103,16 +102,6 @@ final class Replicator {
     }
   }
 
-  /** Sets the byte budgets of lagging members at each tick. */
-  void tick() {
-    catchUp.tick(core.log(), all);
-  }
-
-  /** Counts the bytes that the leader appended. */
-  void appended(long bytes) {
-    catchUp.appended(bytes);
-  }
-
   void sendHeartbeats(long round) {
     for (Progress progress : all) {
       if (progress != self) {
@@ -133,7 +122,6 @@ final class Replicator {
   }
 
   private void replicateTo(Progress to) {
-    catchUp.throttleIfLagging(to, core.log());
     while (to.state().mayAppend() && needsMessage(to)) {
       if (!send(to)) {
         return;
@@ -163,8 +151,7 @@ final class Replicator {
       sendSnapshot(to);
       return false;
     }
-    List<LogEntry> entries =
-        to.byteBudget() > 0 ? log.entries(to.next(), log.last(), bytesMax(to)) : List.of();
+    List<LogEntry> entries = log.entries(to.next(), log.last(), bytesMax(to));
     boolean missing = entries.isEmpty() && to.next() <= log.last();
     if (missing && !to.isEmptyAppendDue()) {
       return false;
@@ -180,9 +167,8 @@ final class Replicator {
   }
 
   private int bytesMax(Progress to) {
-    boolean small = to.isThrottled() || to.state() instanceof ProgressState.Probe;
-    return small
-        ? Math.min(SMALL_APPEND_BYTES_MAX, limits.appendBytesMax())
+    return to.state() instanceof ProgressState.Probe
+        ? Math.min(PROBE_BYTES_MAX, limits.appendBytesMax())
         : limits.appendBytesMax();
   }
 

@@ -270,6 +270,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
   }
 
   CompletionStage<Void> unbind() {
+    sender.stop();
     return transport.unbind();
   }
 

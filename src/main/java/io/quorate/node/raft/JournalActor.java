@@ -74,13 +74,13 @@ public final class JournalActor extends AbstractPersistentActor {
   public record NoteMembership(long index, Membership members) implements Request {}
 
   /**
-   * Deletes whole segments with entries up to {@code index}, which a synced checkpoint contains.
-   * From then on recovery never accepts a journal that ends before its present durable end. Not
-   * confirmed.
+   * Deletes whole segments with entries that a synced checkpoint contains. From then on recovery
+   * never accepts a journal that ends before its present durable end. Not confirmed.
    *
-   * @param index the index that the checkpoint contains
+   * @param obsolete the next start skips the entries up to this index
+   * @param discarded those after this index stay readable until then
    */
-  public record CompactTo(long index) implements Request {}
+  public record CompactTo(long obsolete, long discarded) implements Request {}
 
   /** The messages to the receiver. */
   public sealed interface Notice {}
@@ -275,7 +275,8 @@ public final class JournalActor extends AbstractPersistentActor {
   private void compactTo(CompactTo request) {
     SegmentedLog log = journals.log();
     log.saveSyncedOffset();
-    long sequenceNr = log.deletableTo(persistenceId(), request.index());
+    log.keepReadableAfter(persistenceId(), request.discarded());
+    long sequenceNr = log.deletableTo(persistenceId(), request.obsolete());
     if (sequenceNr > deletedTo) {
       deletedTo = sequenceNr;
       deleteMessages(sequenceNr);

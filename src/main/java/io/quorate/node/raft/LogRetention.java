@@ -1,49 +1,52 @@
 package io.quorate.node.raft;
 
 import io.quorate.core.raft.progress.Progress;
+import io.quorate.core.raft.progress.ProgressState;
+import io.quorate.platform.log.FieldLogger;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
 
 /**
- * Decides how much of the log before a checkpoint is kept, within a bound: entries that lagging
- * followers need, so that a short absence costs no snapshot, and entries after a snapshot that is
- * being sent. The decision is made at each checkpoint. For one thread.
+ * Decides how much of the log before the last checkpoint is kept. Every member keeps a minimum. A
+ * leader also keeps what a follower lacks, up to the size of the store, beyond which a snapshot is
+ * cheaper. That also covers the writes during a snapshot that is sent faster than clients write, so
+ * one snapshot suffices. For one thread.
  */
 final class LogRetention {
-  /** How many times the minimum is kept at most for lagging followers. */
-  private static final int LAG_FACTOR = 16;
+  private static final Logger LOG = FieldLogger.of(LogRetention.class);
 
-  /**
-   * What is kept at most after a snapshot that is being sent. Without these entries the follower
-   * would need another snapshot, and again another one while writes continue at that rate.
-   */
-  private static final long SNAPSHOT_BYTES_MAX = 4L << 30;
+  /** A smaller store counts as this many times the minimum, since a snapshot has fixed costs. */
+  private static final int SMALL_STORE_FACTOR = 16;
 
-  /**
-   * What is kept is also at most the spare disk space divided by this, so that a follower that lags
-   * does not fill the disk of its leader.
-   */
+  /** What is kept is at most the spare disk space divided by this. */
   private static final int DISK_DIVISOR = 4;
 
-  private record Mark(long index, long bytes) {}
+  /** A checkpoint, the bytes that were appended before it, and the size of its store. */
+  private record Mark(long index, long logBytes, long storeBytes) {}
 
-  private final Deque<Mark> marks = new ArrayDeque<>();
-  private final Map<Long, Long> snapshots = new HashMap<>();
+  // The marks within the minimum, and the older ones, whose entries only followers need.
+  private final Deque<Mark> recent = new ArrayDeque<>();
+  private final Deque<Mark> held = new ArrayDeque<>();
   private final long bytesMin;
+  private final LongSupplier storeBytes;
   private final LongSupplier spareBytes;
-  private long bytes;
+  private long logBytes;
+  private long obsolete;
+  private long discarded;
 
   /**
    * @param bytesMin what a group of several members keeps even if nobody lags
+   * @param storeBytes the size in use
    * @param spareBytes the free disk space beyond the reserve, which may be negative
    */
-  LogRetention(long bytesMin, LongSupplier spareBytes) {
+  LogRetention(long bytesMin, LongSupplier storeBytes, LongSupplier spareBytes) {
     this.bytesMin = bytesMin;
+    this.storeBytes = storeBytes;
     this.spareBytes = spareBytes;
   }
 
@@ -54,65 +57,100 @@ final class LogRetention {
    * @param checkpoint the last index that the store contains
    */
   void recovered(NavigableMap<Long, Long> bytesAfter, long checkpoint) {
-    bytesAfter.headMap(checkpoint, true).forEach((at, after) -> marks.add(new Mark(at, -after)));
+    bytesAfter
+        .headMap(checkpoint, true)
+        .forEach((at, after) -> recent.add(new Mark(at, -after, 0)));
   }
 
   /** Entries of {@code more} bytes were appended. */
   void appended(long more) {
-    bytes += more;
-  }
-
-  /** A snapshot at {@code index} is being sent to {@code member}. */
-  void snapshotBegun(long member, long index) {
-    snapshots.put(member, index);
-  }
-
-  /**
-   * The transfer has ended. If the snapshot arrived, the entries after it are kept until {@code
-   * member} has them.
-   */
-  void snapshotEnded(long member, boolean arrived) {
-    if (!arrived) {
-      snapshots.remove(member);
-    }
+    logBytes += more;
   }
 
   /**
    * A checkpoint contains everything up to {@code index}.
    *
-   * @param alone whether there are no other members
-   * @param followers the progress of the followers; empty unless this member leads
-   * @return the last index that may be deleted from the log, 0 for none
+   * @param isAlone whether there are no other members
    */
-  long checkpointed(long index, boolean alone, Collection<Progress> followers) {
-    marks.add(new Mark(index, bytes));
-    if (alone) {
-      marks.clear();
-      return index;
+  void checkpointed(long index, boolean isAlone) {
+    recent.add(new Mark(index, logBytes, storeBytes.getAsLong()));
+    long bytesMax = isAlone ? -1 : Math.min(bytesMin, diskBytesMax());
+    while (!recent.isEmpty() && bytesAfter(recent.element()) > bytesMax) {
+      obsolete = recent.element().index();
+      held.add(recent.remove());
     }
-    long needed = index;
-    boolean sending = false;
-    for (Progress follower : followers) {
-      Long snapshot = snapshots.get(follower.id());
-      if (snapshot != null && follower.match() >= snapshot) {
-        snapshots.remove(follower.id());
-        snapshot = null;
-      }
-      sending |= snapshot != null;
-      needed = Math.min(needed, snapshot != null ? snapshot : follower.match());
+  }
+
+  /**
+   * Discards the obsolete entries that no follower needs, or that exceed a bound.
+   *
+   * @param first the first index of the log
+   * @param members their progress; empty unless this member leads
+   * @return whether {@link #discarded} has advanced
+   */
+  boolean release(long first, Collection<Progress> members) {
+    if (held.isEmpty()) {
+      return false;
     }
-    long bytesMax = sending ? SNAPSHOT_BYTES_MAX : LAG_FACTOR * bytesMin;
-    long diskBytesMax = spareBytes.getAsLong() / DISK_DIVISOR;
-    long forgotten = 0;
-    for (Mark first = marks.peek(); first != null; first = marks.peek()) {
-      long after = bytes - first.bytes();
-      boolean kept = after <= bytesMin || (first.index() > needed && after <= bytesMax);
-      if (kept && after <= diskBytesMax) {
+    long before = discarded;
+    List<Progress> served = members.stream().filter(it -> nextFromLog(it) >= first).toList();
+    long needed = served.stream().mapToLong(LogRetention::lastHeldBy).min().orElse(obsolete);
+    long bytesMax = 0;
+    while (!held.isEmpty()) {
+      Mark oldest = held.element();
+      long limit = bytesMax(oldest);
+      if (oldest.index() > needed && bytesAfter(oldest) <= limit) {
         break;
       }
-      forgotten = first.index();
-      marks.remove();
+      bytesMax = limit;
+      discarded = held.remove().index();
     }
-    return forgotten;
+    for (Progress member : served) {
+      if (discarded > before && nextFromLog(member) <= discarded) {
+        LOG.atWarn()
+            .addKeyValue("member-id", Long.toHexString(member.id()))
+            .addKeyValue("limit-bytes", Math.max(0, bytesMax))
+            .addKeyValue(
+                "limited-by", bytesMax == diskBytesMax() ? "free disk space" : "store size")
+            .log("discarded log entries that a member lacks; it needs a new snapshot");
+      }
+    }
+    return discarded > before;
+  }
+
+  /** The last index that a restart of this member does not need; 0 for none. */
+  long obsolete() {
+    return obsolete;
+  }
+
+  /** The last index that is no longer kept for followers either; 0 for none. */
+  long discarded() {
+    return discarded;
+  }
+
+  /** A compaction during a snapshot shrinks the store, but not that snapshot. */
+  private long bytesMax(Mark oldest) {
+    long store = Math.max(oldest.storeBytes(), storeBytes.getAsLong());
+    return Math.min(Math.max(store, SMALL_STORE_FACTOR * bytesMin), diskBytesMax());
+  }
+
+  private long diskBytesMax() {
+    return spareBytes.getAsLong() / DISK_DIVISOR;
+  }
+
+  private long bytesAfter(Mark mark) {
+    return logBytes - mark.logBytes();
+  }
+
+  private static long nextFromLog(Progress member) {
+    return member.state() instanceof ProgressState.Snapshot sent
+        ? sent.pendingIndex() + 1
+        : member.next();
+  }
+
+  private static long lastHeldBy(Progress member) {
+    return member.state() instanceof ProgressState.Snapshot sent
+        ? sent.pendingIndex()
+        : member.match();
   }
 }

@@ -83,9 +83,9 @@ final class LogWriter {
     tell(new JournalActor.NoteMembership(index, members));
   }
 
-  /** Deletes entries up to {@code index}, in whole segments. */
-  void compactTo(long index) {
-    tell(new JournalActor.CompactTo(index));
+  /** See {@link JournalActor.CompactTo}. */
+  void compactTo(long obsolete, long discarded) {
+    tell(new JournalActor.CompactTo(obsolete, discarded));
   }
 
   /** The journal answers through the adapter that it was started with. */

@@ -21,6 +21,7 @@ import io.quorate.storage.journal.RaftRecovery;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -72,6 +73,7 @@ public final class RaftActor {
    * @param apply applies committed entries
    * @param transport sends messages to other members
    * @param owner hears of status and failures
+   * @param storeBytes the size in use of the last checkpoint
    * @param tail counts the heap of the entries at the end of the log
    */
   public record Dependencies(
@@ -84,6 +86,7 @@ public final class RaftActor {
       RaftTransport transport,
       RaftOwner owner,
       DiskSpace diskSpace,
+      LongSupplier storeBytes,
       HeapClaim tail,
       Clock clock) {}
 
@@ -113,6 +116,7 @@ public final class RaftActor {
     this.retention =
         new LogRetention(
             settings.limits().retainedLogBytes(),
+            dependencies.storeBytes(),
             () -> dependencies.diskSpace().tightest().spareBytes());
     Executor pool = context.getSystem().dispatchers().lookup(Dispatchers.readers());
     this.snapshots = new SnapshotInstall(dependencies.apply(), pool);

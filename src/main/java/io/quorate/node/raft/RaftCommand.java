@@ -83,9 +83,6 @@ public sealed interface RaftCommand {
   /** The store contains the snapshot at {@code index}, durably. */
   record Installed(long index) implements RaftCommand {}
 
-  /** A snapshot at {@code index} is being sent to {@code member}. */
-  record SnapshotBegun(long member, long index) implements RaftCommand {}
-
   /** The transfer of a snapshot has ended; {@code arrived} if {@code member} received all of it. */
   record SnapshotSent(long member, boolean arrived) implements RaftCommand {}
 

@@ -109,10 +109,6 @@ final class RecoveringRaft {
       actor.earlyElection.linkUp(up.member());
     } else if (command instanceof RaftCommand.SnapshotArrived arrived) {
       actor.snapshots.arrived(arrived.message().meta().index(), arrived.content());
-    } else if (command instanceof RaftCommand.SnapshotBegun begun) {
-      actor.retention.snapshotBegun(begun.member(), begun.index());
-    } else if (command instanceof RaftCommand.SnapshotSent sent) {
-      actor.retention.snapshotEnded(sent.member(), sent.arrived());
     }
     return Behaviors.same();
   }

@@ -44,6 +44,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   private final RequestSubmitter submitter;
   private final RemovalDetector removal;
   private final StatusReporter status;
+  private final CatchUpReporter catchUp;
   private final LeaderPriority priority;
   private final DiskSpace diskSpace;
   private final Clock clock;
@@ -68,6 +69,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     this.priority = new LeaderPriority(raft, actor.settings.leaderPriority());
     this.diskSpace = dependencies.diskSpace();
     this.clock = dependencies.clock();
+    this.catchUp = new CatchUpReporter(clock.nanoTime());
     this.applied = actor.settings.store().meta().index();
     this.handedToApply = applied;
   }
@@ -100,7 +102,6 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         .onMessage(RaftCommand.Checkpointed.class, this::onCheckpointed)
         .onMessage(RaftCommand.SnapshotArrived.class, this::onSnapshotArrived)
         .onMessage(RaftCommand.Installed.class, this::onInstalled)
-        .onMessage(RaftCommand.SnapshotBegun.class, this::onSnapshotBegun)
         .onMessage(RaftCommand.SnapshotSent.class, this::onSnapshotSent)
         .onSignal(PostStop.class, stop -> actor.onStop())
         .build();
@@ -163,6 +164,11 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
           .log("transferring leadership because this member is stalled");
     }
     submitter.tick(raft, now);
+    catchUp.tick(raft, now);
+    // Without writes there is no checkpoint, but followers catch up, and disks fill.
+    if (!snapshots.isInstalling() && actor.retention.release(raft.log().first(), raft.progress())) {
+      compactLog();
+    }
     if (actor.settings.readReplica()) {
       raft.forgetSilentLeader();
     }
@@ -220,6 +226,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
       stalls.acknowledged(reply.index(), clock.nanoTime());
     }
     raft.step(stamper.stamped(raft, received.message()));
+    catchUp.received(raft, received.message());
     return processReady();
   }
 
@@ -270,15 +277,18 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   private Behavior<RaftCommand> onCheckpointed(RaftCommand.Checkpointed message) {
     if (!snapshots.isInstalling()) {
       boolean alone = raft.membership().equals(Membership.of(Set.of(raft.id())));
-      long to = actor.retention.checkpointed(message.index(), alone, raft.progress());
-      if (to > 0) {
-        raft.compact(to);
-        actor.logWriter.compactTo(to);
-      }
+      actor.retention.checkpointed(message.index(), alone);
+      actor.retention.release(raft.log().first(), raft.progress());
+      compactLog();
       raft.releaseEntries();
       dependencies.tail().set(raft.heapBytes());
     }
     return this;
+  }
+
+  private void compactLog() {
+    raft.compact(actor.retention.discarded());
+    actor.logWriter.compactTo(actor.retention.obsolete(), actor.retention.discarded());
   }
 
   // ---- snapshots
@@ -314,13 +324,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     return processReady();
   }
 
-  private Behavior<RaftCommand> onSnapshotBegun(RaftCommand.SnapshotBegun message) {
-    actor.retention.snapshotBegun(message.member(), message.index());
-    return this;
-  }
-
   private Behavior<RaftCommand> onSnapshotSent(RaftCommand.SnapshotSent message) {
-    actor.retention.snapshotEnded(message.member(), message.arrived());
     raft.reportSnapshot(message.member(), message.arrived());
     return processReady();
   }

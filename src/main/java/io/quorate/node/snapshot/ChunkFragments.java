@@ -29,8 +29,10 @@ final class ChunkFragments {
     int from = 0;
     do {
       int to = Math.min(chunk.size(), from + FRAGMENT_BYTES_MAX);
-      byte[] flag = {to == chunk.size() ? LAST : MORE};
-      fragments.add(Bytes.wrap(flag).concat(chunk.slice(from, to)));
+      byte[] fragment = new byte[1 + to - from];
+      fragment[0] = to == chunk.size() ? LAST : MORE;
+      System.arraycopy(chunk.unsafeArray(), from, fragment, 1, to - from);
+      fragments.add(Bytes.wrap(fragment));
       from = to;
     } while (from < chunk.size());
     return fragments;
@@ -42,7 +44,8 @@ final class ChunkFragments {
         partial.size() + fragment.size() <= CHUNK_BYTES_MAX,
         "chunk of more than %d bytes",
         CHUNK_BYTES_MAX);
-    Bytes chunk = partial.concat(fragment.slice(1, fragment.size()));
+    Bytes part = fragment.slice(1, fragment.size());
+    Bytes chunk = partial.isEmpty() ? part : partial.concat(part);
     boolean last = fragment.at(0) == LAST;
     partial = last ? Bytes.EMPTY : chunk;
     return last ? chunk : null;

@@ -95,7 +95,8 @@ final class SnapshotCodec {
 
   /** A chunk with key rows. */
   static Bytes rows(List<RevisionRow> rows) {
-    ByteWriter out = new ByteWriter(1 << 16).put(ROWS).putVarLong(rows.size());
+    long bytes = rows.stream().mapToLong(RevisionRow::countedBytes).sum();
+    ByteWriter out = new ByteWriter(Math.toIntExact(bytes)).put(ROWS).putVarLong(rows.size());
     for (RevisionRow row : rows) {
       MvccKeyValue kv = row.kv();
       out.putVarLong(kv.modRevision()).putVarLong(row.sub());
@@ -128,8 +129,9 @@ final class SnapshotCodec {
   }
 
   private static Bytes sealed(ByteWriter out) {
-    Bytes body = out.toBytes();
-    return out.putInt(crc(body, body.size())).toBytes();
+    CRC32C crc = new CRC32C();
+    out.addTo(crc);
+    return out.putInt((int) crc.getValue()).toBytes();
   }
 
   private static int crc(Bytes bytes, int size) {
@@ -149,7 +151,7 @@ final class SnapshotCodec {
     if (end < 1 || new ByteReader(chunk.slice(end, chunk.size())).getInt() != crc(chunk, end)) {
       throw new IllegalArgumentException("chunk of " + chunk.size() + " bytes is corrupt");
     }
-    ByteReader in = new ByteReader(chunk.slice(0, end));
+    ByteReader in = new ByteReader(chunk);
     int kind = in.get();
     switch (kind) {
       case TABLE -> into.add(CodedEnum.ofCode(SystemTable.values(), in.get()), entries(in));

@@ -8,12 +8,10 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.core.statemachine.StoreMeta;
-import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.MetaRows;
 import io.quorate.storage.lmdb.StoreImport;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,34 +27,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a snapshot of the store chunk by chunk. The checkpoint at its beginning defines its
- * content. The system tables change in place, and may have a row for each key, so one view stays
- * open until they are read. Key rows up to the revision of the checkpoint are the same in every
- * later view, as long as compaction removes none, so each chunk of them has a view of its own. A
- * compaction that has waited too long breaks the hold, and the snapshot fails. Blocks. One thread
- * reads, and any may close.
+ * Reads a snapshot chunk by chunk, from one view of a checkpoint. Compactions continue meanwhile,
+ * but the file reuses no page that is freed while the view is open. Blocks. One thread reads, and
+ * any may close.
  */
 public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   /** A chunk names the kept rows that would fill so many chunks. */
   private static final int KEPT_CHUNKS = 4;
 
-  /** How long compaction waits for a snapshot. The log is kept for it as long as it fits. */
-  private static final Duration HOLD_MAX = Duration.ofHours(1);
-
-  private final LmdbStore disk;
   private final int chunkBytes;
-  private final CompactionHold.Hold hold;
+  private final DiskView view;
+  private final long totalBytes;
   private final Deque<SystemTable> tables = new ArrayDeque<>(List.of(SystemTable.values()));
   private final StoreMeta meta;
   // Whether the checkpoint lies between two entries; no other one may be sent.
   private final boolean finished;
   private final Revision resumed;
   private final Digest digest = new Digest(0);
-  private @Nullable DiskView tablesView;
   private Bytes tableFrom = Bytes.EMPTY;
   private Revision last = Revision.START;
   private long rows;
   private long rowsSent;
+  private long bytesRead;
   private boolean rowsRead;
   private boolean ended;
 
@@ -68,70 +60,50 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
    */
   public static CompletionStage<SnapshotReader> open(
       SnapshotStore store, Executor pool, Revision held) {
-    // The hold comes first. Otherwise a compaction step that has begun before could remove rows
-    // between two chunks.
-    CompactionHold.Hold hold = hold(store.holds());
     return FinishedCheckpoint.open(
-            store.checkpoint(),
-            () ->
-                Optional.of(new SnapshotReader(store.disk(), hold, held, store.chunkBytes()))
-                    .filter(SnapshotReader::keptIfFinished),
-            pool)
-        .whenComplete(
-            (reader, failure) -> {
-              if (failure != null) {
-                hold.close();
-              }
-            });
-  }
-
-  /**
-   * A hold on all rows. Even an obsolete one must stay, since other rows of its key refer to it.
-   */
-  static CompactionHold.Hold hold(CompactionHold holds) {
-    return holds.take(1, HOLD_MAX.toNanos());
+        store.checkpoint(),
+        () ->
+            Optional.of(new SnapshotReader(store.disk(), held, store.chunkBytes()))
+                .filter(SnapshotReader::keptIfFinished),
+        pool);
   }
 
   /**
    * A reader of the newest checkpoint.
    *
-   * @param hold a {@link #hold}; no compaction step from before it may still run. Closed with the
-   *     reader
    * @param held the last row that the receiver has. Rows up to there are only named, unless the
    *     receiver has rows that are not in the snapshot
    */
-  SnapshotReader(LmdbStore disk, CompactionHold.Hold hold, Revision held, int chunkBytes) {
+  SnapshotReader(LmdbStore disk, Revision held, int chunkBytes) {
     this.chunkBytes = chunkBytes;
-    this.disk = disk;
-    this.hold = hold;
-    DiskView view = disk.openView();
+    this.view = disk.openView();
     try {
       MetaRows.DiskState state = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint");
       meta = state.meta();
       finished = !state.unfinished();
+      totalBytes = MetaRows.diskBytes(view);
     } catch (RuntimeException e) {
       view.close();
       throw e;
     }
-    tablesView = view;
     resumed = held.main() <= meta.revision() ? held : Revision.START;
   }
 
   private boolean keptIfFinished() {
     if (!finished) {
-      closeTables();
+      close();
     }
     return finished;
   }
 
   /** The next chunk of the system tables; null after the last one. */
   private @Nullable Bytes nextTable() {
-    while (tablesView != null && !tables.isEmpty()) {
+    while (!tables.isEmpty()) {
       SystemTable table = tables.element();
       List<StoreImport.TableRow> entries = new ArrayList<>();
       long[] bytes = {0};
       boolean[] more = {false};
-      tablesView.scanFrom(
+      view.scanFrom(
           table,
           tableFrom,
           (key, value) -> {
@@ -152,15 +124,7 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
         return SnapshotCodec.table(table, entries);
       }
     }
-    closeTables();
     return null;
-  }
-
-  private void closeTables() {
-    if (tablesView != null) {
-      tablesView.close();
-      tablesView = null;
-    }
   }
 
   /** The metadata of the snapshot for Raft. */
@@ -184,6 +148,16 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     return rowsSent;
   }
 
+  /** The size of all key rows, as the quota counts it. */
+  long totalBytes() {
+    return totalBytes;
+  }
+
+  /** The same of the rows so far, including those that are only named. */
+  synchronized long bytesRead() {
+    return bytesRead;
+  }
+
   @Override
   public synchronized boolean hasNext() {
     return !ended;
@@ -205,15 +179,16 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     if (!chunk.isEmpty()) {
       return SnapshotCodec.rows(chunk);
     }
-    ended = true;
+    close();
     return SnapshotCodec.end(rows, digest.value());
   }
 
   @Override
   public synchronized void close() {
-    ended = true;
-    closeTables();
-    hold.close();
+    if (!ended) {
+      ended = true;
+      view.close();
+    }
   }
 
   private Bytes nextKept() {
@@ -261,8 +236,7 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
    */
   private boolean read(Predicate<RevisionRow> consumer, BooleanSupplier room) {
     boolean more = true;
-    try (DiskView view = disk.openView();
-        DiskView.RevisionCursor cursor = view.revisions(last.next())) {
+    try (DiskView.RevisionCursor cursor = view.revisions(last.next())) {
       while (more && room.getAsBoolean()) {
         more = cursor.next();
         RevisionRow row = more ? cursor.row() : null;
@@ -271,13 +245,11 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
           if (more) {
             last = row.revision();
             rows++;
+            bytesRead += row.countedBytes();
             row.addTo(digest);
           }
         }
       }
-    }
-    if (hold.isBroken()) {
-      throw new IllegalStateException("a compaction has waited too long for the snapshot");
     }
     return more;
   }

@@ -6,6 +6,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.node.raft.MemberState;
+import io.quorate.node.raft.ProgressMeter;
 import io.quorate.node.raft.RaftCommand;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
@@ -16,6 +17,7 @@ import io.quorate.storage.lmdb.StoreImport;
 import io.quorate.storage.lmdb.StoreImports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +30,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Receives snapshots from other members. It builds a new store beside the current one, chunk by
@@ -141,6 +144,7 @@ public final class SnapshotReceiver {
     private final SnapshotCodec.Header header;
     private final ChunkFragments fragments = new ChunkFragments();
     private @Nullable StoreImport content;
+    private @Nullable ProgressMeter meter;
     private boolean allRows;
     private boolean complete;
     private boolean ended;
@@ -161,10 +165,32 @@ public final class SnapshotReceiver {
         store.room().check();
         Bytes chunk = fragments.add(fragment);
         allRows = chunk != null && SnapshotCodec.add(chunk, into);
+        logProgress(into);
         return fragment;
       } catch (IOException | RuntimeException e) {
         throw failed(e);
       }
+    }
+
+    private void logProgress(StoreImport into) {
+      long now = threads.clock().nanoTime();
+      if (meter == null && (into.rows() > 0 || allRows)) {
+        meter = new ProgressMeter("bytes", 0, into.totalBytes(), now);
+        line()
+            .addKeyValue("bytes", into.totalBytes())
+            .addKeyValue("resumed-after", header.resumed())
+            .log("started receiving a snapshot");
+      } else if (meter != null && meter.isDue(now)) {
+        meter
+            .progress(line(), into.countedBytes(), into.totalBytes(), now)
+            .log(allRows ? "indexing a received snapshot" : "receiving a snapshot");
+      }
+    }
+
+    private LoggingEventBuilder line() {
+      return LOG.atInfo()
+          .addKeyValue("sender-id", Long.toHexString(header.message().from()))
+          .addKeyValue("index", header.message().meta().index());
     }
 
     private IllegalStateException failed(Exception why) {
@@ -182,6 +208,7 @@ public final class SnapshotReceiver {
       }
       try {
         store.room().check();
+        logProgress(into);
         if (into.writeKeys()) {
           return Optional.of(Pair.create(this, Bytes.EMPTY));
         }
@@ -214,6 +241,9 @@ public final class SnapshotReceiver {
       ended = true;
       try {
         if (received != null && complete && failure == null) {
+          Objects.requireNonNull(meter)
+              .summary(line(), received.countedBytes(), threads.clock().nanoTime())
+              .log("received a snapshot");
           store.room().completed();
           store.onReceived().run();
           raft.tell(new RaftCommand.SnapshotArrived(header.message(), received));
@@ -236,6 +266,9 @@ public final class SnapshotReceiver {
       try {
         if (contentFailure == null) {
           received.suspend();
+          line()
+              .addKeyValue("bytes", received.countedBytes())
+              .log("a snapshot was interrupted; it will be resumed");
           partialIndex = header.message().meta().index();
         } else {
           LOG.atWarn()

@@ -5,6 +5,7 @@ import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.net.peer.PeerNetwork;
 import io.quorate.node.raft.MemberState;
+import io.quorate.node.raft.ProgressMeter;
 import io.quorate.node.raft.RaftCommand;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.BulkWorkThrottle;
@@ -23,7 +24,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.ActorAttributes;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Sends snapshots to members that need entries which the log no longer contains. First it asks the
@@ -37,6 +40,11 @@ public final class SnapshotSender {
   /** The pause before a failed snapshot is sent again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** A transfer that stands still for so long is given up, since its view makes the file grow. */
+  private static final Duration STALL_MAX = Duration.ofMinutes(1);
+
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+
   private final SnapshotStore store;
   private final MemberState state;
   private final MemberThreads threads;
@@ -44,6 +52,7 @@ public final class SnapshotSender {
   private final PeerNetwork transport;
   private final BiFunction<Long, Bytes, CompletionStage<Bytes>> askPartial;
   private final Set<Long> sending = ConcurrentHashMap.newKeySet();
+  private final Set<Outgoing> transfers = ConcurrentHashMap.newKeySet();
 
   /**
    * @param askPartial sends an offer to a member, and asks how much of an interrupted snapshot it
@@ -79,7 +88,7 @@ public final class SnapshotSender {
             answer ->
                 SnapshotReader.open(
                     store, threads.readerPool(), SnapshotCodec.decodeLastRow(answer)))
-        .thenCompose(reader -> transfer(request, reader))
+        .thenComposeAsync(reader -> new Outgoing(request, reader).run(), threads.readerPool())
         .whenComplete(
             (response, failure) -> {
               if (failure != null) {
@@ -105,47 +114,113 @@ public final class SnapshotSender {
         });
   }
 
-  private CompletionStage<Bytes> transfer(Message.InstallSnapshot request, SnapshotReader reader) {
-    Message.InstallSnapshot message =
-        new Message.InstallSnapshot(
-            request.from(), request.to(), request.term(), reader.snapshotMeta());
-    long index = message.meta().index();
-    raft.tell(new RaftCommand.SnapshotBegun(request.to(), index));
-    String to = Long.toHexString(request.to());
-    LOG.info(
-        "sending snapshot at index {} to member {}, starting at revision {}",
-        index,
-        to,
-        reader.resumed());
-    Source<Bytes, ?> chunks =
-        Source.unfoldAsync(
-                BulkWorkThrottle.ofProcessor(store.requests(), threads),
-                throttle -> next(reader, throttle, request.term()))
-            .mapConcat(ChunkFragments::split)
-            .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH));
-    Bytes header = new SnapshotCodec.Header(reader.resumed(), message).encode();
-    return transport
-        .transfer(request.to(), header, chunks)
-        .whenComplete(
-            (response, failure) -> {
-              reader.close();
-              LOG.info("sent {} rows of a snapshot to member {}", reader.rowsSent(), to);
-            });
+  /** Ends all transfers, so that the store can close. Waits for the chunks that are being read. */
+  public void stop() {
+    transfers.forEach(transfer -> transfer.abort("this member is stopping"));
   }
 
-  private CompletionStage<Optional<Pair<BulkWorkThrottle, Bytes>>> next(
-      SnapshotReader reader, BulkWorkThrottle throttle, long term) {
-    if (!reader.hasNext()) {
-      return CompletableFuture.completedFuture(Optional.empty());
+  /** A snapshot that is being sent. It reads files, so its methods are for the reader pool. */
+  private final class Outgoing {
+    private final Message.InstallSnapshot message;
+    private final SnapshotReader reader;
+    private final BulkWorkThrottle throttle =
+        BulkWorkThrottle.ofProcessor(store.requests(), threads);
+    private final long fileBytesMax = store.disk().fileBytes() + store.room().growthBytesMax();
+    private final ProgressMeter meter;
+    private long steppedNanos = threads.clock().nanoTime();
+    private @Nullable String abortReason;
+
+    Outgoing(Message.InstallSnapshot request, SnapshotReader reader) {
+      this.message =
+          new Message.InstallSnapshot(
+              request.from(), request.to(), request.term(), reader.snapshotMeta());
+      this.reader = reader;
+      this.meter = new ProgressMeter("bytes", 0, reader.totalBytes(), steppedNanos);
     }
-    RaftStatus status = state.status();
-    if (status.term() > term || (status.term() == term && status.role() != RoleKind.LEADER)) {
-      // The member would ignore the snapshot because of its old term. It keeps the rows received
-      // so far, and the next leader continues from there. This is normal, so the stage fails: Pekko
-      // logs a thrown exception as an error.
-      return CompletableFuture.failedFuture(
-          new IllegalStateException("this member does not lead term " + term + " any more"));
+
+    CompletionStage<Bytes> run() {
+      transfers.add(this);
+      line()
+          .addKeyValue("bytes", reader.totalBytes())
+          .addKeyValue("resumed-after", reader.resumed())
+          .log("started sending a snapshot");
+      Source<Bytes, ?> chunks =
+          Source.unfoldAsync(this, Outgoing::next)
+              .mapConcat(ChunkFragments::split)
+              .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH));
+      Bytes header = new SnapshotCodec.Header(reader.resumed(), message).encode();
+      checkLater();
+      return transport
+          .transfer(message.to(), header, chunks)
+          .whenCompleteAsync((response, failure) -> end(failure == null), threads.readerPool());
     }
-    return throttle.run(() -> Optional.of(Pair.create(throttle, reader.next())));
+
+    private synchronized CompletionStage<Optional<Pair<Outgoing, Bytes>>> next() {
+      steppedNanos = threads.clock().nanoTime();
+      check();
+      if (abortReason != null) {
+        // The member keeps the rows received so far, and the next attempt continues from there.
+        // This is normal, so the stage fails: Pekko logs a thrown exception as an error.
+        return CompletableFuture.failedFuture(new IllegalStateException(abortReason));
+      }
+      return reader.hasNext()
+          ? throttle.run(() -> Optional.of(Pair.create(this, reader.next())))
+          : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** A member that is stuck asks for no chunk. */
+    private void checkLater() {
+      Runnable again =
+          () -> {
+            if (check()) {
+              checkLater();
+            }
+          };
+      threads.schedule(CHECK_INTERVAL, () -> threads.readerPool().execute(again));
+    }
+
+    /** Logs the progress, or aborts the transfer. Returns whether the view is still open. */
+    private synchronized boolean check() {
+      if (!reader.hasNext()) {
+        return false;
+      }
+      RaftStatus status = state.status();
+      long term = message.term();
+      long now = threads.clock().nanoTime();
+      if (status.term() > term || (status.term() == term && status.role() != RoleKind.LEADER)) {
+        abort("this member does not lead term " + term + " any more");
+      } else if (now - steppedNanos > STALL_MAX.toNanos()) {
+        abort("the member has accepted no data for " + STALL_MAX.toSeconds() + "s");
+      } else if (store.disk().fileBytes() > fileBytesMax) {
+        abort("the writes during the transfer have taken half of the free disk space");
+      } else if (meter.isDue(now)) {
+        meter
+            .progress(line(), reader.bytesRead(), reader.totalBytes(), now)
+            .log("sending a snapshot");
+      }
+      return reader.hasNext();
+    }
+
+    private synchronized void abort(String reason) {
+      abortReason = reason;
+      reader.close();
+    }
+
+    private synchronized void end(boolean arrived) {
+      abort("the transfer has ended");
+      transfers.remove(this);
+      if (arrived) {
+        meter
+            .summary(line(), reader.bytesRead(), threads.clock().nanoTime())
+            .addKeyValue("sent-rows", reader.rowsSent())
+            .log("sent a snapshot");
+      }
+    }
+
+    private LoggingEventBuilder line() {
+      return LOG.atInfo()
+          .addKeyValue("member-id", Long.toHexString(message.to()))
+          .addKeyValue("index", message.meta().index());
+    }
   }
 }

@@ -1,6 +1,5 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.node.store.CompactionHold;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
@@ -11,9 +10,8 @@ import java.util.function.Supplier;
  *
  * @param disk the store
  * @param bytes estimates the disk space that a snapshot takes at its receiver; may block
- * @param holds keeps compaction from removing rows of a snapshot
- * @param checkpoint forces a checkpoint; completes when no earlier compaction step is running
- * @param room tells whether the disk can take a received snapshot
+ * @param checkpoint forces a checkpoint
+ * @param room tells whether the disk can take a snapshot
  * @param onReceived is called when a snapshot is complete, before it is installed
  * @param requests changes with each request, to which the sending of a snapshot yields
  * @param chunkBytes the size of the rows in one chunk
@@ -21,7 +19,6 @@ import java.util.function.Supplier;
 public record SnapshotStore(
     LmdbStore disk,
     LongSupplier bytes,
-    CompactionHold holds,
     Supplier<? extends CompletionStage<?>> checkpoint,
     SnapshotRoom room,
     Runnable onReceived,

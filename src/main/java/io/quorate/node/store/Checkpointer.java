@@ -27,7 +27,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -63,9 +62,6 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   /** Replaces the store by a snapshot; {@link InstallListener} hears of the result. */
   public record Install(StoreImport content) implements Command {}
-
-  /** Completes when all earlier requests are done. */
-  public record Barrier(CompletableFuture<Done> done) implements Command {}
 
   private record Copied(@Nullable Path copy, @Nullable Throwable failure) implements Command {}
 
@@ -209,13 +205,6 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
                 timers -> new Checkpointer(context, timers, store, space, pace, dependencies)));
   }
 
-  /** Completes when {@code checkpointer} has done all earlier requests. */
-  public static CompletionStage<Done> barrier(ActorRef<Command> checkpointer) {
-    CompletableFuture<Done> done = new CompletableFuture<>();
-    checkpointer.tell(new Barrier(done));
-    return done;
-  }
-
   @Override
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
@@ -224,7 +213,6 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         .onMessage(Defragment.class, this::onDefragment)
         .onMessage(Copied.class, this::onCopied)
         .onMessage(Install.class, this::onInstall)
-        .onMessage(Barrier.class, this::onBarrier)
         .onMessageEquals(Signal.COMPACT_STEP, this::onStep)
         .onMessageEquals(Signal.COUNT_STEP, this::onCountStep)
         .build();
@@ -389,11 +377,6 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
-  }
-
-  private Behavior<Command> onBarrier(Barrier barrier) {
-    barrier.done().complete(Done.DONE);
-    return this;
   }
 
   private Behavior<Command> onInstall(Install install) throws IOException {

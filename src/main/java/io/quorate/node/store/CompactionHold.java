@@ -40,13 +40,11 @@ public final class CompactionHold {
   public final class Hold implements AutoCloseable {
     private final long revision;
     private final long startNanos;
-    private final long nanosMax;
     private boolean broken;
 
-    private Hold(long revision, long startNanos, long nanosMax) {
+    private Hold(long revision, long startNanos) {
       this.revision = revision;
       this.startNanos = startNanos;
-      this.nanosMax = nanosMax;
     }
 
     /** Whether rows of the read's revision may be missing, if that was compacted. */
@@ -65,17 +63,9 @@ public final class CompactionHold {
   }
 
   /** Takes a hold for a read at {@code revision}. The caller must close it. */
-  public Hold take(long revision) {
-    return take(revision, holdNanosMax);
-  }
-
-  /**
-   * Takes a hold that lasts for {@code nanosMax} even if a compaction waits: for work that would
-   * have to start again if the hold were broken.
-   */
-  public synchronized Hold take(long revision, long nanosMax) {
+  public synchronized Hold take(long revision) {
     Check.that(revision > 0, "hold at revision %d", revision);
-    Hold hold = new Hold(revision, nanoTime.getAsLong(), nanosMax);
+    Hold hold = new Hold(revision, nanoTime.getAsLong());
     holds.add(hold);
     return hold;
   }
@@ -122,8 +112,7 @@ public final class CompactionHold {
     boolean held = false;
     for (Hold hold : holds) {
       if (hold.revision < at && !hold.broken) {
-        boolean patient = hold.nanosMax > holdNanosMax;
-        if ((overdue && !patient) || now - hold.startNanos >= hold.nanosMax) {
+        if (overdue || now - hold.startNanos >= holdNanosMax) {
           hold.broken = true;
         } else {
           held = true;

@@ -15,9 +15,6 @@ import java.util.function.Supplier;
  * idle. No work pauses while the member serves no requests. For one step at a time.
  */
 public final class BulkWorkThrottle {
-  /** Work for a processor takes at most the processors divided by this, and half of one. */
-  private static final int SHARE_DIVISOR = 12;
-
   /** Work for a disk pauses as long as it takes. */
   private static final int DISK_PAUSE_FACTOR = 1;
 
@@ -58,30 +55,15 @@ public final class BulkWorkThrottle {
     this.timer = timer;
   }
 
-  /** The pause factor of work that needs one of {@code processors} while they are busy. */
-  static int processorPauseFactor(int processors) {
-    return Math.max(1, SHARE_DIVISOR / processors - 1);
-  }
-
   /**
-   * A throttle of work that needs a processor, with the timer of {@code threads}.
+   * A throttle of work that needs a processor, with the timer of {@code threads}. While processors
+   * are busy, it gets half of one.
    *
    * @param requests a number that changes with each request that the member serves
    */
   public static BulkWorkThrottle ofProcessor(LongSupplier requests, MemberThreads threads) {
-    return ofCpuTime(
-        processorPauseFactor(Runtime.getRuntime().availableProcessors()), requests, threads);
-  }
-
-  /** Like {@link #ofProcessor}, for work that a client waits for: it gets half of a processor. */
-  public static BulkWorkThrottle ofCall(LongSupplier requests, MemberThreads threads) {
-    return ofCpuTime(1, requests, threads);
-  }
-
-  private static BulkWorkThrottle ofCpuTime(
-      int busyFactor, LongSupplier requests, MemberThreads threads) {
     return of(
-        () -> IdleProcessors.OF_MACHINE.getAsBoolean() ? 0 : busyFactor,
+        () -> IdleProcessors.OF_MACHINE.getAsBoolean() ? 0 : 1,
         Duration.ZERO,
         threads.clock()::threadCpuNanos,
         requests,

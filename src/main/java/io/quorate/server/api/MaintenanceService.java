@@ -105,7 +105,7 @@ record MaintenanceService(
                     node.metrics(),
                     () ->
                         wantsEtcdFormat(call)
-                            ? BulkWorkThrottle.ofCall(node::requestCount, node.threads())
+                            ? BulkWorkThrottle.ofProcessor(node::requestCount, node.threads())
                             : BulkWorkThrottle.ofDiskReads(node::requestCount, node.threads()),
                     node.quotaBytes(),
                     authenticator,

@@ -35,6 +35,9 @@ final class EntryIndex {
    */
   record EntryRange(Point point, long endIndex) {}
 
+  /** The most ranges of one plan, since the log may be far longer than a read. */
+  private static final int RANGES_MAX = 1024;
+
   private final TreeMap<Long, Point> points = new TreeMap<>();
   private final int stepBytes;
   private long lastIndex;
@@ -81,7 +84,9 @@ final class EntryIndex {
 
   /** Segments below {@code segment} were deleted. */
   void dropSegmentsBelow(long segment) {
-    points.values().removeIf(point -> point.place().segment() < segment);
+    while (!points.isEmpty() && points.firstEntry().getValue().place().segment() < segment) {
+      points.pollFirstEntry();
+    }
   }
 
   /** The last point at or below {@code index}; null if there is none. */
@@ -91,12 +96,13 @@ final class EntryIndex {
   }
 
   /**
-   * The ranges to read, in order, for the entries from {@code from} to {@code to}, both inclusive.
+   * The ranges to read, in order, for the entries from {@code from} to {@code to}, both inclusive,
+   * or for the first of them.
    */
   List<EntryRange> plan(long from, long to) {
     List<EntryRange> plan = new ArrayList<>();
     Map.Entry<Long, Point> at = points.floorEntry(from);
-    while (at != null && at.getKey() <= to) {
+    while (at != null && at.getKey() <= to && plan.size() < RANGES_MAX) {
       Map.Entry<Long, Point> next = points.higherEntry(at.getKey());
       long end = next == null ? lastIndex + 1 : next.getKey();
       plan.add(new EntryRange(at.getValue(), Math.min(end, to + 1)));

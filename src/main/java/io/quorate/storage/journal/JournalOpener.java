@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens a journal: reads and checks all segments in their order, and removes a torn last record.
- * Used once.
+ * Opens a journal: reads and checks the needed segments in their order, and removes a torn last
+ * record. Used once.
  *
  * <p>A complete last record may be in the page cache alone: the last process may have ended before
  * its sync, or because that failed. After a failed sync, another one succeeds without writing
@@ -24,7 +24,8 @@ final class JournalOpener {
    * @param state everything known of the journal; without segments if it is new
    * @param nextRecordNumber the number of the next record
    * @param torn the record that was removed, if any
-   * @param stale segments that the journal had deleted, and that a copy has left or brought back
+   * @param stale segments that the journal had deleted, and that a leader has kept or a copy has
+   *     left
    */
   record Opened(
       JournalState state, long nextRecordNumber, @Nullable TornRecord torn, List<Path> stale) {}
@@ -57,7 +58,7 @@ final class JournalOpener {
     }
     List<Path> paths = disk.list(directory, Segment.SUFFIX);
     CorruptJournalException lastBreak = null;
-    for (int first = 0; ; ) {
+    for (int first = firstNeeded(settings, disk, paths); ; ) {
       JournalOpener opener = new JournalOpener(settings, disk);
       try {
         opener.read(paths.subList(first, paths.size()), lastBreak);
@@ -68,6 +69,48 @@ final class JournalOpener {
         lastBreak = e;
       }
     }
+  }
+
+  /**
+   * Finds by their headers the segments that a leader had kept for its followers, which may be as
+   * large as the store. It starts at the synced offset, since later segments may belong to another
+   * copy. A damaged file is left to the full scan, which reports it.
+   *
+   * @return the index of the last segment before which all events are deleted, or 0
+   */
+  private static int firstNeeded(JournalSettings settings, JournalDisk disk, List<Path> paths)
+      throws IOException {
+    try {
+      SyncedOffset synced = SyncedOffset.read(disk, settings.directory());
+      int at =
+          synced == null
+              ? 0
+              : paths.indexOf(Segment.pathOf(settings.directory(), synced.segment()));
+      for (Segment latest = null; at > 0; at--) {
+        Segment segment = peek(settings, disk, paths.get(at));
+        latest = latest == null ? segment : latest;
+        if (isAllDeletedBefore(segment, latest)) {
+          return at;
+        }
+      }
+      return 0;
+    } catch (CorruptJournalException damaged) {
+      return 0;
+    }
+  }
+
+  private static Segment peek(JournalSettings settings, JournalDisk disk, Path path)
+      throws IOException {
+    try (JournalDisk.DiskFile file = disk.openReadOnly(path)) {
+      RecordReader reader = new RecordReader(file, path, 0, file.size(), settings.recordBytesMax());
+      return new JournalOpener(settings, disk).readHeader(reader, path, file.size(), null);
+    }
+  }
+
+  private static boolean isAllDeletedBefore(Segment segment, Segment latest) {
+    return segment.header().persistenceIds().stream()
+        .allMatch(
+            row -> row.highestSequenceNr() <= latest.stateOf(row.persistenceId()).deletedTo());
   }
 
   /**

@@ -19,6 +19,7 @@ final class JournalState {
     private final TermIndex terms = new TermIndex();
     private long highestSequenceNr;
     private long deletedTo;
+    private long readableAfter = Long.MAX_VALUE;
     private @Nullable GroupState group;
 
     PersistenceIdState(int indexStepBytes) {
@@ -138,6 +139,11 @@ final class JournalState {
     return 0;
   }
 
+  /** See {@link SegmentedLog#keepReadableAfter}. */
+  synchronized void keepReadableAfter(String persistenceId, long index) {
+    stateOf(persistenceId).readableAfter = index;
+  }
+
   /** See {@link LogReader#bytesAfterSegments}. */
   synchronized NavigableMap<Long, Long> bytesAfterSegments(String persistenceId) {
     NavigableMap<Long, Long> bytesAfter = new TreeMap<>();
@@ -155,7 +161,7 @@ final class JournalState {
   /** Removes and returns the oldest segments whose messages are all deleted, never the last one. */
   synchronized List<Segment> removeUnneeded() {
     List<Segment> unneeded = new ArrayList<>();
-    while (segments.size() > 1 && isUnneeded(segments.get(0))) {
+    while (segments.size() > 1 && isUnneeded(segments.get(0), segments.get(1))) {
       unneeded.add(segments.remove(0));
     }
     if (!unneeded.isEmpty()) {
@@ -249,9 +255,12 @@ final class JournalState {
         : outline;
   }
 
-  private boolean isUnneeded(Segment segment) {
+  private boolean isUnneeded(Segment segment, Segment next) {
     for (Map.Entry<String, Long> last : segment.lastSequenceNrs().entrySet()) {
-      if (last.getValue() > deletedTo(last.getKey())) {
+      PersistenceIdState state = stateOf(last.getKey());
+      GroupState group = next.stateOf(last.getKey()).group();
+      if (last.getValue() > state.deletedTo
+          || (group != null && group.lastIndex() > state.readableAfter)) {
         return false;
       }
     }

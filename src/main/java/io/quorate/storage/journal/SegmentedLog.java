@@ -101,8 +101,8 @@ public final class SegmentedLog implements Closeable {
 
   /**
    * Opens the journal in the directory of {@code settings}, creating it when there is none. This
-   * reads the whole journal. Throws {@link CorruptJournalException} if it is damaged, and an {@link
-   * IOException} if another process uses it.
+   * reads all segments that are not deleted. Throws {@link CorruptJournalException} if it is
+   * damaged, and an {@link IOException} if another process uses it.
    */
   public static SegmentedLog open(JournalSettings settings) throws IOException {
     return open(settings, JournalDisk.REAL);
@@ -197,6 +197,15 @@ public final class SegmentedLog implements Closeable {
    */
   public long deletableTo(String persistenceId, long index) {
     return state.deletableTo(persistenceId, index);
+  }
+
+  /**
+   * Keeps the segments with entries after {@code index} while this journal is open, even if their
+   * events are deleted. The next start neither reads nor keeps them.
+   */
+  public void keepReadableAfter(String persistenceId, long index) {
+    state.keepReadableAfter(persistenceId, index);
+    deleteUnneeded();
   }
 
   /** Reports each write to {@code observer}. */

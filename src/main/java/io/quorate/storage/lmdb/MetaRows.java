@@ -44,6 +44,11 @@ public final class MetaRows {
         : new DiskState(StoreMeta.decode(state), finished, StoreMeta.isUnfinished(state));
   }
 
+  /** What the rows of {@code view} count against the quota, in bytes. */
+  public static long diskBytes(DiskView view) {
+    return view.get(SystemTable.META, DISK_BYTES).map(row -> row.longAt(0)).orElse(0L);
+  }
+
   static StoreImport.TableRow installedMark(long index) {
     return new StoreImport.TableRow(INSTALLED, Bytes.ofLong(index));
   }

@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
+import io.quorate.base.Heap;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
@@ -41,9 +42,9 @@ import org.lmdbjava.Txn;
  */
 public final class StoreImport implements AutoCloseable {
   /** The bounds of one transaction, in rows and in bytes: its sync delays those of other files. */
-  private static final int BATCH_ROWS_MAX = 5_000;
+  private static final int BATCH_ROWS_MAX = 10_000;
 
-  private static final long BATCH_BYTES_MAX = 1L << 20;
+  private static final long BATCH_BYTES_MAX = Heap.queue(8L << 20);
 
   private enum State {
     OPEN,
@@ -62,6 +63,8 @@ public final class StoreImport implements AutoCloseable {
   private Revision reviewed = Revision.START;
   private long batchBytes;
   private long rows;
+  private long countedBytes;
+  private long totalBytes;
   private @Nullable StoreMeta meta;
   private RowSorter.@Nullable SortedRows sorted;
   private State state = State.OPEN;
@@ -167,6 +170,7 @@ public final class StoreImport implements AutoCloseable {
 
   private void count(RevisionRow row) {
     rows++;
+    countedBytes += row.countedBytes();
     row.addTo(digest);
   }
 
@@ -179,6 +183,8 @@ public final class StoreImport implements AutoCloseable {
             writer.putTable(txn, table, entry.key(), entry.value());
             if (table == SystemTable.META && entry.key().equals(MetaRows.STATE)) {
               meta = StoreMeta.decode(entry.value());
+            } else if (table == SystemTable.META && entry.key().equals(MetaRows.DISK_BYTES)) {
+              totalBytes = entry.value().longAt(0);
             }
           }
         });
@@ -261,6 +267,16 @@ public final class StoreImport implements AutoCloseable {
   /** The number of rows added and kept. */
   public synchronized long rows() {
     return rows;
+  }
+
+  /** What these rows count against the quota, in bytes. */
+  public synchronized long countedBytes() {
+    return countedBytes;
+  }
+
+  /** The same of the whole snapshot; 0 until its metadata has been added. */
+  public synchronized long totalBytes() {
+    return totalBytes;
   }
 
   /** The digest of all rows that were added and kept, in their order. */

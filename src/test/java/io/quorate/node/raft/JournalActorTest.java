@@ -205,7 +205,7 @@ class JournalActorTest {
             member.append(index, 1, index, index);
             member.expectPersisted(index);
           }
-          member.tell(new JournalActor.CompactTo(300));
+          member.tell(new JournalActor.CompactTo(300, 300));
           LogReader reader = member.journals().reader();
           assertThat(reader).isNotNull();
           await().untilAsserted(() -> assertThat(reader.firstIndex()).isBetween(200L, 301L));

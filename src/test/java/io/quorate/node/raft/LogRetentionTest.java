@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how much of the log is kept after each checkpoint. */
 class LogRetentionTest {
   private static final long MIB = 1 << 20;
   private static final long MEMBER = 2;
 
-  private long spareBytes = 8L << 30;
+  private long spareBytes = 64L << 30;
+  private long storeBytes = 1000 * MIB;
   private final LogRetention retention =
-      new LogRetention(NodeLimits.DEFAULT.retainedLogBytes(), () -> spareBytes);
+      new LogRetention(NodeLimits.DEFAULT.retainedLogBytes(), () -> storeBytes, () -> spareBytes);
   private final Progress follower = new Progress(MEMBER, 1, 1, 1);
   private long last;
 
@@ -24,13 +27,19 @@ class LogRetentionTest {
   private long write(int mib) {
     retention.appended(mib * MIB);
     last += mib;
-    return retention.checkpointed(last, false, List.of(follower));
+    return checkpoint(last, false, List.of(follower));
+  }
+
+  private long checkpoint(long index, boolean isAlone, List<Progress> followers) {
+    retention.checkpointed(index, isAlone);
+    retention.release(retention.discarded() + 1, followers);
+    return retention.discarded();
   }
 
   @Test
   void keepsNothingForASoleMember() {
     retention.appended(MIB);
-    assertThat(retention.checkpointed(7, true, List.of())).isEqualTo(7);
+    assertThat(checkpoint(7, true, List.of())).isEqualTo(7);
   }
 
   @Test
@@ -41,50 +50,40 @@ class LogRetentionTest {
     assertThat(write(1)).isEqualTo(10);
   }
 
-  @Test
-  void keepsEntriesOfALaggingFollowerWithinABound() {
+  @ParameterizedTest
+  @CsvSource({"1, 256", "1000, 1000", "10000, 10000"})
+  void keepsWhatAFollowerLacksUpToTheSizeOfTheStore(int storeMib, int keptMib) {
+    storeBytes = storeMib * MIB;
     assertThat(write(10)).isZero();
-    assertThat(write(256)).isZero();
+    assertThat(write(keptMib)).isZero();
+    assertThat(retention.obsolete()).as("what a restart skips").isEqualTo(10);
     assertThat(write(1)).isEqualTo(10);
   }
 
   @Test
-  void keepsMoreBehindASnapshotInTransfer() {
-    spareBytes = 2048 * MIB;
-    assertThat(write(10)).isZero();
-    retention.snapshotBegun(MEMBER, 5);
-    assertThat(write(500)).isZero();
-    assertThat(write(12)).isZero();
-    assertThat(write(1)).isEqualTo(10);
-  }
-
-  @Test
-  void keepsEntriesUntilTheFollowerHasThem() {
+  void keepsNothingForAFollowerThatNeedsASnapshotAnyway() {
     write(10);
-    retention.snapshotBegun(MEMBER, 5);
-    write(300);
-    retention.snapshotEnded(MEMBER, true);
-    assertThat(write(1)).isZero();
-    follower.acknowledged(310, 1);
-    assertThat(write(1)).isEqualTo(10);
+    write(500);
+    assertThat(write(501)).isEqualTo(10);
+    assertThat(write(1)).isEqualTo(510);
   }
 
   @Test
-  void keepsNoMoreForASnapshotThatFailed() {
+  void keepsTheEntriesAfterASnapshotUntilTheFollowerHasThem() {
     write(10);
-    retention.snapshotBegun(MEMBER, 5);
-    write(300);
-    retention.snapshotEnded(MEMBER, false);
-    assertThat(write(1)).isEqualTo(10);
-  }
-
-  @Test
-  void keepsLessForASnapshotOnAFullDisk() {
+    write(1001);
+    follower.sentSnapshot(last);
     write(10);
-    retention.snapshotBegun(MEMBER, 5);
-    assertThat(write(256)).isZero();
-    spareBytes = 1024 * MIB;
-    assertThat(write(1)).isEqualTo(10);
+    storeBytes = MIB;
+    assertThat(write(400)).isEqualTo(1011);
+    assertThat(write(400)).isEqualTo(1011);
+    follower.snapshotEnded(true);
+    assertThat(write(1)).isEqualTo(1011);
+    follower.acknowledged(1012, 1012);
+    assertThat(write(1)).isEqualTo(1011);
+    follower.acknowledged(last, 1012);
+    assertThat(retention.release(1012, List.of(follower))).isTrue();
+    assertThat(retention.discarded()).isEqualTo(1421);
   }
 
   @Test
@@ -100,14 +99,14 @@ class LogRetentionTest {
   @Test
   void keepsOnlyTheMinimumOfEarlierRuns() {
     retention.recovered(new TreeMap<>(Map.of(10L, 90 * MIB, 80L, 20 * MIB, 90L, 10 * MIB)), 100);
-    assertThat(retention.checkpointed(100, false, List.of())).isEqualTo(80);
+    assertThat(checkpoint(100, false, List.of())).isEqualTo(80);
     retention.appended(7 * MIB);
-    assertThat(retention.checkpointed(107, false, List.of())).isEqualTo(90);
+    assertThat(checkpoint(107, false, List.of())).isEqualTo(90);
   }
 
   @Test
   void keepsRecoveredEntriesThatTheStoreLacks() {
     retention.recovered(new TreeMap<>(Map.of(10L, 90 * MIB, 80L, 20 * MIB)), 50);
-    assertThat(retention.checkpointed(60, false, List.of())).isEqualTo(10);
+    assertThat(checkpoint(60, false, List.of())).isEqualTo(10);
   }
 }

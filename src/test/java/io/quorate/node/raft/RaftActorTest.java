@@ -177,6 +177,7 @@ class RaftActorTest {
                     world,
                     world,
                     DiskSpace.withoutWaiting(dir),
+                    () -> 0,
                     HeapHolder.unlimited().claim(HeapUse.LOG),
                     Clock.SYSTEM)));
   }

@@ -16,7 +16,6 @@ import io.quorate.core.raft.Message;
 import io.quorate.core.raft.SnapshotMeta;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.config.NodeLimits;
-import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.InitialStore;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -25,7 +24,6 @@ import io.quorate.storage.lmdb.StoreImports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -42,8 +40,6 @@ class SnapshotResumeTest {
 
   @TempDir Path dir;
 
-  private final CompactionHold.Hold hold =
-      SnapshotReader.hold(new CompactionHold(() -> 0, Duration.ofSeconds(60)));
   private final SeededRandom random = new SeededRandom(7);
   @AutoClose private LmdbDisk sender;
   @AutoClose private LmdbDisk receiver;
@@ -72,7 +68,7 @@ class SnapshotResumeTest {
   }
 
   private SnapshotReader reader(LmdbStore store, Revision held) {
-    return new SnapshotReader(store, hold, held, NodeLimits.DEFAULT.snapshotChunkBytes());
+    return new SnapshotReader(store, held, NodeLimits.DEFAULT.snapshotChunkBytes());
   }
 
   private Revision held() throws IOException {
@@ -92,6 +88,7 @@ class SnapshotResumeTest {
       SnapshotCodec.add(chunk, content);
     }
     content.suspend();
+    reader.close();
     return bytes;
   }
 

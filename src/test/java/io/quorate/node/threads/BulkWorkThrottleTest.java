@@ -13,11 +13,7 @@ class BulkWorkThrottleTest {
   private final List<Runnable> waiting = new ArrayList<>();
   private long millis;
   private boolean idle;
-  private final BulkWorkThrottle throttle = throttle(2);
-
-  private BulkWorkThrottle throttle(int processors) {
-    return throttle(BulkWorkThrottle.processorPauseFactor(processors), Duration.ZERO);
-  }
+  private final BulkWorkThrottle throttle = throttle(5, Duration.ZERO);
 
   private BulkWorkThrottle throttle(int pauseFactor, Duration grace) {
     return new BulkWorkThrottle(
@@ -49,15 +45,6 @@ class BulkWorkThrottleTest {
     assertThat(step.toCompletableFuture()).isNotDone();
     waiting.remove(0).run();
     assertThat(step.toCompletableFuture()).isCompletedWithValue("done");
-  }
-
-  @Test
-  void pausesLessWithMoreProcessors() {
-    work(throttle(1), 30);
-    work(throttle(4), 30);
-    work(throttle(64), 30);
-    assertThat(pauses)
-        .containsExactly(Duration.ofMillis(330), Duration.ofMillis(60), Duration.ofMillis(30));
   }
 
   @Test

@@ -52,7 +52,7 @@ class LongMaintenanceTest {
     PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build();
     member.call(TestMember.NOBODY, "KV/Put", put);
     member.call(TestMember.NOBODY, "KV/Put", put);
-    CompactionHold.Hold read = member.node().readAccess().holds().take(1, Long.MAX_VALUE);
+    CompactionHold.Hold read = member.node().readAccess().holds().take(1);
     CompactionRequest compact =
         CompactionRequest.newBuilder().setRevision(3).setPhysical(true).build();
     calls.add(TestCall.unary(channel, KV.name + "/Compact", compact.toByteArray()));

@@ -283,7 +283,7 @@ class SmallHeapIT {
   void maintenanceAndANewStoreWork() throws IOException {
     assertThat(streamedBytes(EtcdClient.SNAPSHOT, SnapshotRequest.getDefaultInstance()))
         .isGreaterThan(640L << 20);
-    // The log of the others no longer has what this member misses, so it gets a snapshot.
+    // The log of a new leader does not have what this member misses, so it gets a snapshot.
     ServerProcess lagging =
         servers.stream()
             .skip(1)
@@ -295,8 +295,9 @@ class SmallHeapIT {
     LARGE.write(client);
     compact();
     call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+    GrpcCalls.changeLeader(servers.stream().filter(ServerProcess::isAlive).toList());
     lagging.start(WITHIN);
-    await().until(() -> allLogs().contains("rows of a snapshot to member"));
+    await().until(() -> allLogs().contains("sent a snapshot"));
   }
 
   private static String allLogs() throws IOException {

@@ -19,6 +19,12 @@ public class SimMachine {
   /** The bytes of snapshots that its processes have received. */
   public long snapshotBytes;
 
+  /** How many snapshots its processes have begun to receive. */
+  public int snapshots;
+
+  /** How long it takes to accept a chunk of a snapshot, in nanoseconds. */
+  public long chunkNanos;
+
   /** The requests that its processes have received by URL, each on a connection of its own. */
   public long urlRequests;
 
@@ -45,10 +51,11 @@ public class SimMachine {
     return disk;
   }
 
-  /** Starts a process with the default limits, whose wall clock is {@code unixMillis}. */
-  public Node launch(NodeSettings settings, LongSupplier unixMillis) throws IOException {
+  /** Starts a process whose wall clock is {@code unixMillis}. */
+  public Node launch(NodeSettings settings, NodeLimits limits, LongSupplier unixMillis)
+      throws IOException {
     peerUrl = settings.self().peerUrls().get(0);
-    process = new SimProcess(this, NodeLimits.DEFAULT, unixMillis);
+    process = new SimProcess(this, limits, unixMillis);
     return startNode(settings, Node.Listeners.NONE);
   }
 

@@ -41,6 +41,8 @@ public final class SimPeers implements PeerNetwork {
   private static final long DIAL_EVERY = 100 * VirtualTime.MILLIS;
   private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
+  private static final int SLOW_CHUNKS_MAX = 1_000;
+
   /** An open connection for Raft messages. */
   private record Link(SimPeers to, long openedNanos, long heardNanos) {}
 
@@ -239,9 +241,11 @@ public final class SimPeers implements PeerNetwork {
   @Override
   public CompletionStage<Bytes> transfer(long id, Bytes header, Source<Bytes, ?> chunks) {
     SinkQueueWithCancel<Bytes> queue = chunks.runWith(Sink.queue(), startStreams());
+    SimPeers receiver = network.listening.get(id);
+    long slowNanos = receiver == null ? 0 : SLOW_CHUNKS_MAX * receiver.member.chunkNanos;
     return call(
             id,
-            SILENCE_MAX.multipliedBy(2),
+            SILENCE_MAX.multipliedBy(2).plusNanos(slowNanos),
             this::refusalOf,
             other -> other.receive(this, header, queue))
         .whenComplete(
@@ -254,6 +258,7 @@ public final class SimPeers implements PeerNetwork {
   private CompletionStage<Bytes> receive(
       SimPeers from, Bytes header, SinkQueueWithCancel<Bytes> queue) {
     hasReceivedSnapshot = true;
+    member.snapshots++;
     startStreams();
     return listener.onTransfer(
         from.member.id,
@@ -266,7 +271,18 @@ public final class SimPeers implements PeerNetwork {
                         Duration.ofSeconds(1),
                         other -> other == sender ? null : Reason.BROKEN,
                         other -> queue.pull())
+                    .thenCompose(this::slowly)
                     .thenApply(next -> next.map(chunk -> Pair.create(sender, counted(chunk))))));
+  }
+
+  private <T> CompletionStage<T> slowly(T chunk) {
+    CompletableFuture<T> accepted = new CompletableFuture<>();
+    if (member.chunkNanos == 0) {
+      accepted.complete(chunk);
+    } else {
+      process.later(member.chunkNanos, () -> accepted.complete(chunk));
+    }
+    return accepted;
   }
 
   private Bytes counted(Bytes chunk) {

@@ -121,6 +121,36 @@ class SegmentedLogTest {
   }
 
   @Test
+  void aStartSkipsTheSegmentsThatWereKeptForFollowers() throws IOException {
+    List<LogEvent> needed;
+    try (SegmentedLog log = open()) {
+      log.keepReadableAfter(RAFT_0, 0);
+      for (long index = 1; index <= 120; index++) {
+        write(log, append(1, index, index));
+        log.deleteTo(RAFT_0, log.deletableTo(RAFT_0, index));
+      }
+      log.keepReadableAfter(RAFT_0, 30);
+      log.saveSyncedOffset();
+      log.awaitBackground();
+      assertThat(segment(directory, 1)).doesNotExist();
+      assertThat(new LogReader(log).read(31, 120, Long.MAX_VALUE)).hasSize(90);
+      needed = replay(log);
+    }
+    List<Path> files = JournalDisk.REAL.list(directory, Segment.SUFFIX);
+    List<Path> kept = files.subList(0, files.size() - 2);
+    assertThat(kept).hasSizeGreaterThan(2);
+    for (Path unread : kept) {
+      Files.writeString(unread, "a start that reads this fails");
+    }
+    try (SegmentedLog log = open()) {
+      assertThat(replay(log)).isEqualTo(needed);
+      log.saveSyncedOffset();
+      log.awaitBackground();
+      assertThat(kept).noneMatch(Files::exists);
+    }
+  }
+
+  @Test
   void deletesNoSegmentThatAnotherPersistenceIdNeeds() throws IOException {
     LogEvent other = new LogEvent.EntriesAppended(state(4), 1, List.of());
     try (SegmentedLog log = open()) {

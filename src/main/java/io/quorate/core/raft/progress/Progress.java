@@ -12,9 +12,6 @@ import io.quorate.core.raft.progress.ProgressState.Snapshot;
  * (Raft paper, figure 2: {@code matchIndex}, {@code nextIndex}).
  */
 public final class Progress {
-  /** The byte budget of a member that is not throttled. */
-  public static final long UNLIMITED = Long.MAX_VALUE;
-
   private final long id;
   private final int inflightMessagesMax;
   private final long inflightBytesMax;
@@ -25,7 +22,6 @@ public final class Progress {
   private boolean active;
   private boolean emptyAppendDue;
   private long confirmedRound;
-  private long byteBudget = UNLIMITED;
 
   /** The progress of a member that is probed from {@code next} on. */
   public Progress(long id, long next, int inflightMessagesMax, long inflightBytesMax) {
@@ -80,27 +76,9 @@ public final class Progress {
     return emptyAppendDue;
   }
 
-  /** The bytes of entries that may still be sent; none if not positive. */
-  public long byteBudget() {
-    return byteBudget;
-  }
-
-  /** Sets the bytes of entries that may be sent, or {@link #UNLIMITED}. */
-  public void setByteBudget(long bytes) {
-    byteBudget = bytes;
-  }
-
-  /** Whether a byte budget limits the member. */
-  public boolean isThrottled() {
-    return byteBudget != UNLIMITED;
-  }
-
   /** An append with {@code count} entries of {@code bytes} bytes was sent, with {@code commit}. */
   public void sentAppend(int count, long bytes, long commit) {
     emptyAppendDue = false;
-    if (isThrottled()) {
-      byteBudget -= bytes;
-    }
     long last = next - 1 + count;
     if (state instanceof Probe probe) {
       // next stays: a probe is repeated until it is answered.

@@ -7,6 +7,8 @@ import io.quorate.tools.ctl.doctor.Roster.Down;
 import io.quorate.tools.ctl.doctor.Roster.Up;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -136,20 +138,15 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
       return;
     }
     // Under load, a member is always a little behind, but not behind the earlier reading.
-    double committed =
-        roster.up().stream()
-            .filter(other -> leaderBehind(other).isEmpty())
-            .mapToDouble(other -> other.first().committed())
-            .max()
-            .orElse(0);
+    double committed = highestCommit(Up::first);
     String remedy =
-        "Run the doctor again: a member that catches up needs only time. Otherwise check its"
-            + " disk, processor and network, and its log.";
+        "A member that is gaining needs only time, and logs an estimate. If it is not gaining, or"
+            + " gets one snapshot after another, check its disk, CPU and network, and its log.";
     if (reading.applied() < committed) {
       findings.problem(
           Fault.MEMBER_LAGGING,
-          "%s is at least %.0f entries behind"
-              .formatted(member.name(), committed - reading.applied()),
+          "%s is at least %.0f entries behind, and %s"
+              .formatted(member.name(), committed - reading.applied(), trend(member)),
           remedy);
     } else if (member.probe().readFailure().isPresent()) {
       findings.problem(
@@ -157,6 +154,30 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
           member.name() + " has a leader but serves no read: " + member.probe().readFailure().get(),
           remedy);
     }
+  }
+
+  private double highestCommit(Function<Up, Reading> reading) {
+    return roster.up().stream()
+        .filter(member -> leaderBehind(member).isEmpty())
+        .mapToDouble(member -> reading.apply(member).committed())
+        .max()
+        .orElse(0);
+  }
+
+  private String trend(Up member) {
+    ToDoubleFunction<String> snapshots =
+        suffix ->
+            member.last().samples("etcd_network_snapshot_receive_" + suffix).stream()
+                .mapToDouble(Sample::value)
+                .sum();
+    if (snapshots.applyAsDouble("inflights_total") > 0) {
+      double earlier = snapshots.applyAsDouble("success") + snapshots.applyAsDouble("failures");
+      return "is receiving a snapshot"
+          + (earlier > 0 ? " (transfer %.0f since it started)".formatted(earlier + 1) : "");
+    }
+    double applied = member.last().applied() - member.first().applied();
+    double committed = highestCommit(Up::last) - highestCommit(Up::first);
+    return applied > committed ? "is gaining" : "is not gaining";
   }
 
   private void checkPeerUrls(Up member) {
