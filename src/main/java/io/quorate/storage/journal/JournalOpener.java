@@ -273,7 +273,7 @@ final class JournalOpener {
         removed = new TornRecord(segment.path(), end, Math.min(tornEnd, file.size()) - end);
         removeTornRecord(segment, file);
       }
-      Segment.rewrite(file, reader.recordOffset(), end);
+      Segment.copy(file, file, reader.recordOffset(), end);
     } else if (torn) {
       beforeBreak = segment;
       throw new CorruptJournalException(

@@ -13,13 +13,15 @@ import java.nio.file.Path;
  *     member starts fast; later ones grow to {@code segmentBytes}
  * @param recordBytesMax the largest record; larger writes are rejected
  * @param indexStepBytes the most bytes that are read needlessly to find an entry
+ * @param largeRecordBytes the mean size of records above which segments are not preallocated
  */
 public record JournalSettings(
     Path directory,
     long segmentBytes,
     long firstSegmentBytes,
     int recordBytesMax,
-    int indexStepBytes) {
+    int indexStepBytes,
+    int largeRecordBytes) {
   /** Checks the bounds. */
   public JournalSettings {
     Check.that(
@@ -38,6 +40,7 @@ public record JournalSettings(
         config.getBytes("segment-size"),
         Math.min(config.getBytes("first-segment-size"), config.getBytes("segment-size")),
         Math.toIntExact(config.getBytes("record-size-max")),
-        Math.toIntExact(config.getBytes("index-step")));
+        Math.toIntExact(config.getBytes("index-step")),
+        Math.toIntExact(config.getBytes("large-record-size")));
   }
 }

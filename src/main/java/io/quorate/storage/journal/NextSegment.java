@@ -21,7 +21,7 @@ final class NextSegment {
   /** A preallocated segment takes at most the free space divided by this. */
   private static final int FREE_SPACE_DIVISOR = 16;
 
-  /** A file of {@code capacity} zeros that is to become a segment. */
+  /** A file that is to become a segment of up to {@code capacity} bytes. */
   record Preallocated(Path path, JournalDisk.DiskFile file, long capacity) {}
 
   /** While {@code segment} is active, {@code dueBytes} of {@code wantedBytes} are to be filled. */
@@ -78,6 +78,12 @@ final class NextSegment {
     }
   }
 
+  /** How large a segment may become that has {@code takenBytes} already. Any thread; blocks. */
+  long capacityFor(long wantedBytes, long takenBytes) {
+    long share = (freeBytes.getAsLong() + takenBytes) / FREE_SPACE_DIVISOR;
+    return Math.min(wantedBytes, Math.max(share, settings.firstSegmentBytes()));
+  }
+
   private void advance() {
     FillTarget goal = pending.getAndSet(null);
     // One attempt for each segment: on a nearly full disk, more would use up the remaining space.
@@ -96,8 +102,7 @@ final class NextSegment {
     Preallocated next = partial != null ? partial : create();
     partial = null;
     // Hours may lie between two steps, so each looks at the free space.
-    long share = (freeBytes.getAsLong() + next.capacity()) / FREE_SPACE_DIVISOR;
-    long capacity = Math.min(goal.wantedBytes(), Math.max(share, settings.firstSegmentBytes()));
+    long capacity = capacityFor(goal.wantedBytes(), next.capacity());
     long end = Math.max(next.capacity(), Math.min(goal.dueBytes(), capacity));
     Segment.fillOrDelete(disk, next.path(), next.file(), next.capacity(), end);
     Preallocated filled = new Preallocated(next.path(), next.file(), end);

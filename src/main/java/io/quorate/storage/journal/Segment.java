@@ -1,5 +1,6 @@
 package io.quorate.storage.journal;
 
+import io.quorate.platform.files.DiskFullException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -53,7 +54,7 @@ final class Segment {
     return header.segment();
   }
 
-  /** The length of the file, in bytes: it is filled with zeros, unless it was truncated. */
+  /** Up to where records may be written, in bytes. After a start, it is the file's length. */
   long capacity() {
     return capacity;
   }
@@ -110,8 +111,32 @@ final class Segment {
     capacity = end;
   }
 
-  /** Writes the present bytes from {@code from} to {@code to} again, and syncs them. */
-  static void rewrite(JournalDisk.DiskFile file, long from, long to) throws IOException {
+  /**
+   * Replaces the file by a durable copy, since its last record may have grown it. If the first
+   * write to new blocks fails, ext4 reads them as zeros after a power loss, even if they were
+   * written again and synced. A member whose disk is full starts without the copy, so that it can
+   * serve reads.
+   */
+  void moveToNewBlocks(JournalDisk disk) throws IOException {
+    Path copy = path.resolveSibling("copy" + SegmentedLog.TEMPORARY_SUFFIX);
+    try (JournalDisk.DiskFile source = disk.openReadOnly(path);
+        JournalDisk.DiskFile target = disk.create(copy)) {
+      copy(source, target, 0, end);
+    } catch (IOException e) {
+      disk.delete(copy);
+      if (DiskFullException.isCauseOf(e)) {
+        return;
+      }
+      throw e;
+    }
+    disk.rename(copy, path);
+  }
+
+  /**
+   * Copies the bytes from {@code from} to {@code to}, and syncs them. The files may be the same.
+   */
+  static void copy(JournalDisk.DiskFile file, JournalDisk.DiskFile target, long from, long to)
+      throws IOException {
     ByteBuffer bytes = ByteBuffer.allocateDirect((int) Math.min(FILL_BYTES, to - from));
     for (long at = from; at < to; at += bytes.limit()) {
       bytes.clear().limit((int) Math.min(bytes.capacity(), to - at));
@@ -120,9 +145,9 @@ final class Segment {
           throw new EOFException("the file ends before " + to + " bytes");
         }
       }
-      file.write(bytes.flip(), at);
+      target.write(bytes.flip(), at);
     }
-    file.force();
+    target.force();
   }
 
   /** Writes zeros from {@code from} to {@code to} and returns once they are on the device. */

@@ -38,6 +38,12 @@ public final class SegmentedLog implements Closeable {
 
   private static final long CLOSE_SECONDS_MAX = 10;
 
+  /** About how many of the latest records make up their mean size. */
+  private static final int MEAN_RECORDS = 64;
+
+  /** A growing segment ends when that mean has fallen to this part of a large record. */
+  private static final int SMALL_RECORD_DIVISOR = 4;
+
   private final JournalSettings settings;
   private final JournalDisk disk;
   private final Closeable lockFile;
@@ -56,6 +62,9 @@ public final class SegmentedLog implements Closeable {
   private long nextRecordNumber;
   private Segment active;
   private JournalDisk.DiskFile activeFile;
+  // Whether the active segment grows with its records, rather than being filled with zeros.
+  private boolean isGrowing;
+  private long meanRecordBytes;
   private @Nullable IOException failure;
   private boolean closed;
 
@@ -71,7 +80,7 @@ public final class SegmentedLog implements Closeable {
   }
 
   private SegmentedLog(
-      JournalSettings settings, JournalDisk disk, Closeable lockFile, ExecutorService background)
+      JournalSettings settings, JournalDisk disk, Closeable lockFile, ExecutorService background, boolean isMember)
       throws IOException {
     this.settings = settings;
     this.disk = disk;
@@ -89,12 +98,15 @@ public final class SegmentedLog implements Closeable {
         new NextSegment(settings, disk, this::inBackground, () -> space.logVolume().freeBytes());
     List<Segment> segments = state.segments();
     if (segments.isEmpty()) {
-      Preallocated first = preallocate("first", settings.firstSegmentBytes());
+      Preallocated first = preallocate("first", settings.firstSegmentBytes(), true);
       this.active = activate(first, state.newHeader(1, 0));
       this.activeFile = first.file();
       writeSyncedOffset();
     } else {
       this.active = segments.get(segments.size() - 1);
+      if (isMember && tornRecord == null && active.end() == active.capacity()) {
+        active.moveToNewBlocks(disk);
+      }
       this.activeFile = disk.open(active.path());
     }
   }
@@ -109,10 +121,16 @@ public final class SegmentedLog implements Closeable {
   }
 
   static SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {
-    return open(
-        settings,
-        disk,
-        Executors.newSingleThreadExecutor(Daemons.named("quorate-journal-background")));
+    return open(settings, disk, newBackground());
+  }
+
+  /** The same for a tool, which may run as another user, and therefore replaces no segment. */
+  static SegmentedLog openForTool(JournalSettings settings) throws IOException {
+    return open(settings, JournalDisk.REAL, newBackground(), false);
+  }
+
+  private static ExecutorService newBackground() {
+    return Executors.newSingleThreadExecutor(Daemons.named("quorate-journal-background"));
   }
 
   /**
@@ -120,10 +138,15 @@ public final class SegmentedLog implements Closeable {
    */
   static SegmentedLog open(JournalSettings settings, JournalDisk disk, ExecutorService background)
       throws IOException {
+    return open(settings, disk, background, true);
+  }
+
+  private static SegmentedLog open(JournalSettings settings, JournalDisk disk, ExecutorService background, boolean isMember)
+      throws IOException {
     disk.createDirectories(settings.directory());
     Closeable lockFile = disk.lock(settings.directory());
     try {
-      SegmentedLog log = new SegmentedLog(settings, disk, lockFile, background);
+      SegmentedLog log = new SegmentedLog(settings, disk, lockFile, background, isMember);
       log.deleteUnneeded();
       return log;
     } catch (IOException | RuntimeException e) {
@@ -150,7 +173,9 @@ public final class SegmentedLog implements Closeable {
       for (WriteRecord.AppendedWrite write : writes) {
         state.written(active, offset, write);
       }
-      nextSegment.follow(active);
+      if (!isGrowing && !areRecordsLarge()) {
+        nextSegment.follow(active);
+      }
     }
   }
 
@@ -290,7 +315,9 @@ public final class SegmentedLog implements Closeable {
   /** Writes and syncs {@link #record}; returns its offset. */
   private long write(RecordBuffer.Type type) throws IOException {
     try {
-      if (active.end() + record.recordBytes() > active.capacity()) {
+      meanRecordBytes += (record.recordBytes() - meanRecordBytes) / MEAN_RECORDS;
+      boolean areSmall = meanRecordBytes < settings.largeRecordBytes() / SMALL_RECORD_DIVISOR;
+      if (active.end() + record.recordBytes() > active.capacity() || (isGrowing && areSmall)) {
         space.whenRoom(() -> roll(record.recordBytes()));
       }
       ByteBuffer bytes = record.seal(type, nextRecordNumber);
@@ -312,11 +339,34 @@ public final class SegmentedLog implements Closeable {
   private long writeAndSync(ByteBuffer bytes, long offset) throws IOException {
     int length = bytes.remaining();
     long begin = System.nanoTime();
-    activeFile.write(bytes, offset);
-    long written = System.nanoTime();
-    activeFile.force();
-    writeObserver.written(length, written - begin, System.nanoTime() - written);
-    return offset + length;
+    try {
+      activeFile.write(bytes, offset);
+      long written = System.nanoTime();
+      activeFile.force();
+      writeObserver.written(length, written - begin, System.nanoTime() - written);
+      return offset + length;
+    } catch (IOException e) {
+      giveUpNewBlocks(offset, e);
+      throw e;
+    }
+  }
+
+  /** See {@link Segment#moveToNewBlocks}. If they cannot be given up, no write is repeated. */
+  private void giveUpNewBlocks(long offset, IOException cause) throws IOException {
+    try {
+      if (isGrowing) {
+        activeFile.truncate(offset);
+      }
+    } catch (IOException e) {
+      IOException fatal = new IOException("cannot remove a failed write from " + active.path());
+      fatal.addSuppressed(cause);
+      fatal.addSuppressed(e);
+      throw fatal;
+    }
+  }
+
+  private boolean areRecordsLarge() {
+    return meanRecordBytes > settings.largeRecordBytes();
   }
 
   /** Begins the next segment, and returns it. Can be repeated if the disk is full. */
@@ -330,12 +380,18 @@ public final class SegmentedLog implements Closeable {
       next.file().close();
       next = null;
     }
+    boolean grows = next == null && areRecordsLarge();
     if (next == null) {
-      next = preallocate("inline", Math.max(needed, settings.firstSegmentBytes()));
+      long capacity =
+          grows
+              ? nextSegment.capacityFor(settings.segmentBytes(), 0)
+              : settings.firstSegmentBytes();
+      next = preallocate("inline", Math.max(needed, capacity), !grows);
     }
     Segment segment = activate(next, header);
     activeFile.close();
     active = segment;
+    isGrowing = grows;
     activeFile = next.file();
     deleteUnneeded();
     return segment;
@@ -365,10 +421,13 @@ public final class SegmentedLog implements Closeable {
     return segment;
   }
 
-  private Preallocated preallocate(String name, long capacity) throws IOException {
+  private Preallocated preallocate(String name, long capacity, boolean withZeros)
+      throws IOException {
     Path path = settings.directory().resolve(name + TEMPORARY_SUFFIX);
     JournalDisk.DiskFile file = disk.create(path);
-    Segment.fillOrDelete(disk, path, file, 0, capacity);
+    if (withZeros) {
+      Segment.fillOrDelete(disk, path, file, 0, capacity);
+    }
     return new Preallocated(path, file, capacity);
   }
 

@@ -35,7 +35,7 @@ public final class StoppedLog implements Closeable {
         ConfigFactory.parseResources("quorate-journal.conf")
             .getConfig("quorate.journal")
             .withValue("dir", ConfigValueFactory.fromAnyRef(dir.toString()));
-    return new StoppedLog(SegmentedLog.open(JournalSettings.of(settings)));
+    return new StoppedLog(SegmentedLog.openForTool(JournalSettings.of(settings)));
   }
 
   /**

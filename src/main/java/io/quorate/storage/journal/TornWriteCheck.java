@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Tells a torn write from corruption after the last complete record. A record is written only after
- * the previous one is durable, and segments are filled with zeros before use. So a crash can tear
- * only the very last record, and its missing parts read as zeros.
+ * the previous one is durable, and segments are filled with zeros or end with their last record. So
+ * a crash can tear only the very last record, and its missing parts read as zeros.
  *
  * <p>Let {@code o} be the offset where a record should start, and {@code z} the end of the last
  * non-zero byte of the file. Then the bytes after {@code o} are

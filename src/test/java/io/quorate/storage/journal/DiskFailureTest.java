@@ -86,7 +86,8 @@ class DiskFailureTest {
 
   @Test
   void segmentsTakeASmallPartOfTheFreeSpace() throws IOException {
-    JournalSettings growing = new JournalSettings(directory, 1 << 20, 4 << 10, 16 << 20, 64 << 10);
+    JournalSettings growing =
+        new JournalSettings(directory, 1 << 20, 4 << 10, 16 << 20, 64 << 10, 64 << 10);
     try (SegmentedLog log = SegmentedLog.open(growing, FailingDisk.withoutSyncs())) {
       log.useSpace(
           new DiskSpace(directory, directory, any -> new Volume(1 << 20, 128 << 10), () -> 0));
@@ -139,7 +140,8 @@ class DiskFailureTest {
 
   @Test
   void writesContinueWithoutAPreallocatedSegment() throws IOException {
-    JournalSettings growing = new JournalSettings(directory, 1 << 20, 4 << 10, 16 << 20, 64 << 10);
+    JournalSettings growing =
+        new JournalSettings(directory, 1 << 20, 4 << 10, 16 << 20, 64 << 10, 64 << 10);
     FailingDisk disk = new FailingDisk();
     try (SegmentedLog log = SegmentedLog.open(growing, disk)) {
       disk.free(20 << 10);

@@ -40,6 +40,29 @@ class FailedSyncTest {
     assertThat(lied).as("starts that read the record whose sync failed").isPositive();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theSameHoldsForASegmentThatGrows(boolean failsTruncation) throws IOException {
+    for (int seed = 0; seed < SEEDS / 10; seed++) {
+      SimJournal journal = new SimJournal(new SeededRandom(seed));
+      SegmentedLog failing = journal.open();
+      for (int first = 1; first < 3000; first += 50) {
+        JournalFixture.write(failing, append(1, first, first + 49));
+      }
+      journal.failNextSync();
+      journal.device.failsTruncation = failsTruncation;
+      assertThatIOException()
+          .isThrownBy(() -> JournalFixture.write(failing, append(1, 3001, 3050)));
+      journal.device.failsTruncation = false;
+
+      List<LogEntry> reliedOn = entries(journal.open());
+      journal.ended(true);
+
+      assertThat(reliedOn).hasSize(failsTruncation ? 3050 : 3000);
+      assertThat(entries(journal.open())).as("seed %d", seed).isEqualTo(reliedOn);
+    }
+  }
+
   private static List<LogEntry> entries(SegmentedLog log) throws IOException {
     return JournalFixture.recover(log, 0, Long.MAX_VALUE).entries();
   }

@@ -1,5 +1,6 @@
 package io.quorate.storage.journal;
 
+import java.nio.file.StandardCopyOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ final class FailingDisk implements JournalDisk {
     if (syncs) {
       REAL.rename(from, to);
     } else {
-      Files.move(from, to);
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     }
   }
 

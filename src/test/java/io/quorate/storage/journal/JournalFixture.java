@@ -19,7 +19,7 @@ final class JournalFixture {
   private JournalFixture() {}
 
   static JournalSettings settings(Path directory, long segmentBytes) {
-    return new JournalSettings(directory, segmentBytes, segmentBytes, 16 << 20, 256);
+    return new JournalSettings(directory, segmentBytes, segmentBytes, 16 << 20, 256, 64 << 10);
   }
 
   static HardState state(long term) {

@@ -23,7 +23,8 @@ class NextSegmentTest {
 
   @BeforeEach
   void create() {
-    JournalSettings settings = new JournalSettings(directory, 8 * MIB, MIB, 16 * MIB, 64 << 10);
+    JournalSettings settings =
+        new JournalSettings(directory, 8 * MIB, MIB, 16 * MIB, 64 << 10, 64 << 10);
     next = new NextSegment(settings, JournalDisk.WITHOUT_FSYNC, Runnable::run, () -> freeBytes);
   }
 

@@ -151,6 +151,32 @@ class SegmentedLogTest {
   }
 
   @Test
+  void writesNoZerosWhileRecordsAreLarge() throws IOException {
+    JournalSettings settings =
+        new JournalSettings(directory, 64 << 10, 4 << 10, 1 << 20, 256, 1000);
+    long index = 0;
+    try (SegmentedLog log = SegmentedLog.open(settings, JournalDisk.WITHOUT_FSYNC)) {
+      for (int entries : List.of(100, 1, 100)) {
+        for (int records = 0; records < 300; records++, index += entries) {
+          write(log, append(1, index + 1, index + entries));
+          log.awaitBackground();
+        }
+        long zeros =
+            Files.size(log.state().segments().get(segments(log) - 1).path())
+                - JournalFixture.end(log);
+        assertThat(zeros > 0)
+            .as("zeros after records of %d entries", entries)
+            .isEqualTo(entries == 1);
+      }
+    }
+    try (SegmentedLog log = SegmentedLog.open(settings, JournalDisk.WITHOUT_FSYNC)) {
+      write(log, append(1, index + 1, index + 1));
+      assertThat(new LogReader(log).read(1, index + 1, Long.MAX_VALUE))
+          .isEqualTo(append(1, 1, index + 1).entries());
+    }
+  }
+
+  @Test
   void deletesNoSegmentThatAnotherPersistenceIdNeeds() throws IOException {
     LogEvent other = new LogEvent.EntriesAppended(state(4), 1, List.of());
     try (SegmentedLog log = open()) {
@@ -266,7 +292,8 @@ class SegmentedLogTest {
 
   @Test
   void aFreshJournalIsSmall() throws IOException {
-    JournalSettings product = new JournalSettings(directory, 64 << 20, 1 << 20, 16 << 20, 64 << 10);
+    JournalSettings product =
+        new JournalSettings(directory, 64 << 20, 1 << 20, 16 << 20, 64 << 10, 64 << 10);
     try (SegmentedLog log = SegmentedLog.open(product)) {
       write(log, append(1, 1, 1));
       log.awaitBackground();
@@ -280,7 +307,7 @@ class SegmentedLogTest {
   @Test
   void preallocatesGrowingSegments() throws IOException {
     JournalSettings growing =
-        new JournalSettings(directory, 256 << 10, 4 << 10, 16 << 20, 64 << 10);
+        new JournalSettings(directory, 256 << 10, 4 << 10, 16 << 20, 64 << 10, 64 << 10);
     try (SegmentedLog log = SegmentedLog.open(growing)) {
       for (long index = 1; index <= 400; index++) {
         write(log, append(1, index, index));
@@ -295,7 +322,8 @@ class SegmentedLogTest {
 
   @Test
   void preallocatesInStepWithTheActiveSegment() throws IOException {
-    JournalSettings growing = new JournalSettings(directory, 8 << 20, 1 << 20, 16 << 20, 64 << 10);
+    JournalSettings growing =
+        new JournalSettings(directory, 8 << 20, 1 << 20, 16 << 20, 64 << 10, 64 << 10);
     Path next = directory.resolve("next-0.tmp");
     Set<Long> mebibytes = new LinkedHashSet<>();
     try (SegmentedLog log = SegmentedLog.open(growing)) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * A device in memory with a page cache. If it loses power, it keeps any of the sectors that were
  * written without fsync. If an fsync fails, it may lack some sectors, but the page cache still has
  * them and takes them for written: they are read until the power is lost, and no later fsync writes
- * them. Renames, deletions and truncations are durable at once.
+ * them. If they were to grow the file, no later write reaches them either, as on ext4. Renames,
+ * deletions and truncations are durable at once.
  */
 final class SimDevice implements JournalDisk {
   /** The unit that a device writes atomically, in bytes. */
@@ -45,6 +46,7 @@ final class SimDevice implements JournalDisk {
   private int lostSectors;
   private boolean hasLostPower;
   private boolean isFull;
+  boolean failsTruncation;
 
   SimDevice(SeededRandom random) {
     this.random = random;
@@ -189,6 +191,7 @@ final class SimDevice implements JournalDisk {
 
   private final class File implements DiskFile {
     private final BitSet unforced = new BitSet();
+    private final BitSet unreachable = new BitSet();
     private byte[] now = new byte[0];
     private byte[] durable = new byte[0];
 
@@ -221,7 +224,9 @@ final class SimDevice implements JournalDisk {
       step();
       if (syncsLeft == 0) {
         syncsLeft = NEVER;
+        int firstNew = (durable.length + SECTOR_BYTES - 1) / SECTOR_BYTES;
         keepSome(random);
+        unreachable.set(firstNew, (now.length + SECTOR_BYTES - 1) / SECTOR_BYTES);
         throw new IOException("Input/output error");
       }
       syncsLeft = syncsLeft == NEVER ? NEVER : syncsLeft - 1;
@@ -230,8 +235,12 @@ final class SimDevice implements JournalDisk {
     }
 
     @Override
-    public void truncate(long bytes) {
+    public void truncate(long bytes) throws IOException {
       step();
+      if (failsTruncation) {
+        throw new IOException("Input/output error");
+      }
+      unreachable.clear((int) (bytes + SECTOR_BYTES - 1) / SECTOR_BYTES, Integer.MAX_VALUE);
       now = Arrays.copyOf(now, (int) bytes);
       durable = Arrays.copyOf(durable, (int) bytes);
       unforced.clear((int) (bytes + SECTOR_BYTES - 1) / SECTOR_BYTES, Integer.MAX_VALUE);
@@ -252,6 +261,7 @@ final class SimDevice implements JournalDisk {
       if (durable.length != now.length) {
         durable = Arrays.copyOf(durable, now.length);
       }
+      sectors.andNot(unreachable);
       for (int i = sectors.nextSetBit(0); i >= 0; i = sectors.nextSetBit(i + 1)) {
         int from = i * SECTOR_BYTES;
         System.arraycopy(now, from, durable, from, Math.min(SECTOR_BYTES, now.length - from));
@@ -266,6 +276,7 @@ final class SimDevice implements JournalDisk {
         lostSectors += unsynced - kept;
       }
       now = durable.clone();
+      unreachable.clear();
     }
 
     /** Copies some of the sectors that were not forced to the device; returns how many. */

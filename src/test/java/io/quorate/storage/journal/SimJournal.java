@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimJournal {
   /** Small segments, so that a run fills and deletes many of them. */
   private static final JournalSettings SETTINGS =
-      new JournalSettings(Path.of("journal"), 16 << 10, 2 << 10, 32 << 20, 512);
+      new JournalSettings(Path.of("journal"), 16 << 10, 2 << 10, 32 << 20, 512, 400);
 
   private static final int STEPS_MAX = 4;
 
@@ -31,7 +31,7 @@ public final class SimJournal {
   }
 
   private final SeededRandom random;
-  private final SimDevice device;
+  final SimDevice device;
 
   /** A new journal, whose power losses follow from {@code random}. */
   public SimJournal(SeededRandom random) {
