@@ -45,6 +45,29 @@ public interface DiskView extends AutoCloseable {
     return row == null ? null : RowSize.of(row);
   }
 
+  /** The head of the row of {@code revision}; null if there is none. */
+  default @Nullable RowHead headAt(Revision revision) {
+    RevisionRow row = at(revision);
+    return row == null ? null : RowHead.of(row);
+  }
+
+  /**
+   * The head of the row that {@code row} supersedes; null if there is none. A damaged link hardly
+   * leads to an earlier row of the same key, so only other results cost a read of both whole rows.
+   */
+  default @Nullable RowHead superseded(RevisionRow row) {
+    Revision link = row.previous();
+    RowHead found = link == null ? null : headAt(link);
+    if (link != null
+        && (found == null
+            || !found.row().key().equals(row.key())
+            || !link.isBefore(row.revision()))) {
+      at(row.revision());
+      at(link);
+    }
+    return found;
+  }
+
   /**
    * The newest row of each key from {@code from}, inclusive, to {@code to}, exclusive, in key
    * order.
@@ -94,6 +117,22 @@ public interface DiskView extends AutoCloseable {
   @Override
   void close();
 
+  /**
+   * A row without its value. The checksum of a large row covers the value, so its head is only
+   * checked for consistency. {@link DiskView#superseded} confirms its link.
+   */
+  record RowHead(RevisionRow row, int valueBytes) {
+    /** The head of {@code row}, which has its value. */
+    public static RowHead of(RevisionRow row) {
+      return new RowHead(row.withoutValue(), row.kv().value().size());
+    }
+
+    /** What the row counts against the quota, in bytes. */
+    public long countedBytes() {
+      return RevisionRow.countedBytes(row.key().size(), valueBytes);
+    }
+  }
+
   /** Iterates over the newest rows of keys; copies a row only when {@link #row} is called. */
   interface KeyCursor extends AutoCloseable {
     /** Moves to the next key, at first to the first one; false at the end. */
@@ -137,6 +176,11 @@ public interface DiskView extends AutoCloseable {
 
     /** The row under the cursor; without its value when {@code withValue} is false. */
     RevisionRow row(boolean withValue);
+
+    /** Moves like {@link #next}, for a scan that reads no values; null at the end. */
+    default @Nullable RowHead nextHead() {
+      return next() ? RowHead.of(row()) : null;
+    }
 
     /** Like {@link #next}, for a scan that reads no rows. */
     default boolean skim() {

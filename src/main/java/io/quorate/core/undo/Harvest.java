@@ -2,6 +2,7 @@ package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
@@ -37,7 +38,8 @@ public record Harvest(List<Retired> entries, Revision to) {
     Revision to = from;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
       for (long bytes = 0; ; ) {
-        RevisionRow row = rows.next() ? rows.row(false) : null;
+        RowHead head = rows.nextHead();
+        RevisionRow row = head == null ? null : head.row();
         if (to.sub() > 0 && (row == null || row.main() > to.main())) {
           to = Revision.firstOf(to.main() + 1);
         }
@@ -47,8 +49,8 @@ public record Harvest(List<Retired> entries, Revision to) {
         if (row.kv().version() != 1
             && excluded.stream().noneMatch(row.key()::startsWith)
             && isWanted.test(row)) {
-          Revision link = row.previous();
-          RevisionRow previous = link == null ? null : disk.at(link);
+          RowHead superseded = disk.superseded(row);
+          RevisionRow previous = superseded == null ? null : disk.at(superseded.row().revision());
           if (previous == null) {
             break;
           }

@@ -1,9 +1,8 @@
 package io.quorate.core.undo;
 
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.Revision;
-import io.quorate.core.mvcc.RevisionRow;
-import io.quorate.core.mvcc.RowSize;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,31 +20,19 @@ public record Shrinkage(long sinceStart, long sincePeak) {
     return new Shrinkage(bytes, Math.max(0, bytes));
   }
 
-  /** That of the write of {@code row}, whose predecessor is still on {@code disk}. */
-  private static Shrinkage of(RevisionRow row, DiskView disk) {
-    Revision previous = row.previous();
-    return of(
-        liveBytes(row, previous == null ? null : disk.sizeOf(previous))
-            - liveBytes(row, disk.sizeOf(row.revision())));
-  }
-
-  private static long liveBytes(RevisionRow row, @Nullable RowSize size) {
-    return size == null || size.isTombstone()
-        ? 0
-        : RevisionRow.countedBytes(row.key().size(), size.valueBytes());
+  private static long liveBytes(@Nullable RowHead head) {
+    return head == null || head.row().isTombstone() ? 0 : head.countedBytes();
   }
 
   /** That of the writes from {@code from} up to, but without, {@code to}. */
   public static Shrinkage between(DiskView disk, Revision from, Revision to, Runnable onProgress) {
     Shrinkage sum = NONE;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
-      while (rows.next()) {
-        RevisionRow row = rows.row(false);
-        if (!row.revision().isBefore(to)) {
-          break;
-        }
+      for (RowHead head = rows.nextHead();
+          head != null && head.row().revision().isBefore(to);
+          head = rows.nextHead()) {
         onProgress.run();
-        sum = sum.plus(of(row, disk));
+        sum = sum.plus(of(liveBytes(disk.superseded(head.row())) - liveBytes(head)));
       }
     }
     return sum;

@@ -108,9 +108,10 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     default void compacted(long at) {}
 
     /**
-     * Whether it has all that it will get up to revision {@code at}, or is too slow to wait for.
+     * The revision up to which it has all that it will get, but at most {@code at}. That is {@code
+     * at} if it is too slow to wait for.
      */
-    boolean isSettled(long at);
+    long settledTo(long at);
   }
 
   /** Hears when the store is replaced. */
@@ -290,7 +291,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       scheduleStep(isPaced ? pacedPauseAfter(CompactionPacer.SLICE) : Duration.ZERO);
       return this;
     }
-    if (!dependencies.archive().isSettled(running.at())) {
+    // Rows are removed right behind the archive, while their pages are still cached.
+    long settled = dependencies.archive().settledTo(running.at());
+    if (settled < running.at() && settled <= store.compactionProgress().cursor().main()) {
       scheduleStep(isPaced ? PACED_PAUSE_MAX : ARCHIVE_PAUSE);
       return this;
     }
@@ -300,7 +303,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     }
     long begin = clock.nanoTime();
     int rowsMax = isPaced ? Math.min(PACED_ROWS_MAX, pace.rowsMax()) : pace.rowsMax();
-    LmdbStore.CompactionStep step = space.whenRoom(() -> store.compact(running.at(), rowsMax));
+    LmdbStore.CompactionStep step =
+        space.whenRoom(() -> store.compact(running.at(), settled, rowsMax));
     long now = clock.nanoTime();
     // First, so that a client that has waited for the compaction finds all of it in the metrics.
     dependencies

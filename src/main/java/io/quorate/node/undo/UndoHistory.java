@@ -148,7 +148,7 @@ public final class UndoHistory implements Checkpointer.Archive {
   }
 
   @Override
-  public synchronized boolean isSettled(long at) {
+  public synchronized long settledTo(long at) {
     Duration waitMax =
         WAIT_MAX
             .plus(CompactionPacer.PACED_MAX)
@@ -156,7 +156,7 @@ public final class UndoHistory implements Checkpointer.Archive {
     boolean isLate =
         since(busySinceNanos).compareTo(waitMax) > 0
             || since(progressNanos).compareTo(STALL_MAX) > 0;
-    return !settings.isOn() || reached >= at || (reached < compacted && isLate);
+    return !settings.isOn() || (reached < compacted && isLate) ? at : Math.min(reached, at);
   }
 
   private Duration since(long nanos) {
@@ -289,7 +289,7 @@ public final class UndoHistory implements Checkpointer.Archive {
   }
 
   private void poll(long at, long beginNanos, CompletableFuture<Boolean> settled) {
-    if (isSettled(at)) {
+    if (settledTo(at) == at) {
       settled.complete(true);
     } else if (isStopped || since(beginNanos).compareTo(WAIT_MAX) > 0) {
       settled.completeExceptionally(EtcdError.TIMEOUT.exception());

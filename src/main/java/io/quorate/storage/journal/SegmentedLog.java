@@ -80,7 +80,11 @@ public final class SegmentedLog implements Closeable {
   }
 
   private SegmentedLog(
-      JournalSettings settings, JournalDisk disk, Closeable lockFile, ExecutorService background, boolean isMember)
+      JournalSettings settings,
+      JournalDisk disk,
+      Closeable lockFile,
+      ExecutorService background,
+      boolean isMember)
       throws IOException {
     this.settings = settings;
     this.disk = disk;
@@ -141,7 +145,8 @@ public final class SegmentedLog implements Closeable {
     return open(settings, disk, background, true);
   }
 
-  private static SegmentedLog open(JournalSettings settings, JournalDisk disk, ExecutorService background, boolean isMember)
+  private static SegmentedLog open(
+      JournalSettings settings, JournalDisk disk, ExecutorService background, boolean isMember)
       throws IOException {
     disk.createDirectories(settings.directory());
     Closeable lockFile = disk.lock(settings.directory());

@@ -1,5 +1,7 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
@@ -7,13 +9,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.lmdbjava.Cursor;
-import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /**
  * Finds the rows that a compaction removes. It scans the revisions since the last compaction, so
- * its cost depends on what was written since, and not on the size of the store.
+ * its cost depends on what was written since, and not on the size of the store. It reads no large
+ * value.
  *
  * <p>A row at or below the compact revision C makes the row that it superseded obsolete. A
  * tombstone below C is obsolete itself. A tombstone at C stays, since a watch may still start
@@ -29,9 +30,6 @@ final class Compactor {
   static final long STEP_BYTES_MAX = 8L << 20;
 
   private final LmdbGeneration generation;
-  private final RowCodec codec = new RowCodec();
-  private final LmdbKeys scannedKeys = new LmdbKeys();
-  private final LmdbKeys obsoleteKeys = new LmdbKeys();
 
   Compactor(LmdbGeneration generation) {
     this.generation = generation;
@@ -62,9 +60,9 @@ final class Compactor {
     }
 
     /** A superseded tombstone is found twice, and counts once. */
-    private void add(RevisionRow obsolete, int valueBytes) {
-      if (revisions.add(obsolete.revision())) {
-        countedBytes += RevisionRow.countedBytes(obsolete.key().size(), valueBytes);
+    private void add(RowHead obsolete) {
+      if (revisions.add(obsolete.row().revision())) {
+        countedBytes += obsolete.countedBytes();
       }
     }
 
@@ -80,48 +78,42 @@ final class Compactor {
 
   /**
    * Scans rows up to C from where the last step ended, until {@code rowsMax} are to be removed. It
-   * ends earlier where it finds few of them, or large ones.
+   * ends earlier where it finds few of them, or large ones, and after revision {@code scanTo}.
    */
-  Slice slice(CompactionProgress before, long at, int rowsMax) {
+  Slice slice(CompactionProgress before, long at, long scanTo, int rowsMax) {
     Slice slice = new Slice(before);
     long scannedMax = (long) rowsMax * SCANNED_PER_REMOVED_MAX;
-    try (Txn<ByteBuffer> txn = generation.env().txnRead();
-        Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
-      ReadAhead readAhead = new ReadAhead();
-      boolean found = cursor.get(scannedKeys.ofRevision(before.cursor()), GetOp.MDB_SET_RANGE);
-      long scannedBytes = 0;
-      for (long scanned = 0; found && LmdbKeys.main(cursor.key()) <= at; scanned++) {
-        if (scanned >= scannedMax
-            || slice.removed() >= rowsMax
-            || scannedBytes + slice.countedBytes >= STEP_BYTES_MAX) {
-          return slice;
+    try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
+      DiskView view = new LmdbView(generation, Madvise::willNeed, System::nanoTime, txn);
+      try (DiskView.RevisionCursor rows = view.revisions(before.cursor())) {
+        long scannedBytes = 0;
+        RowHead head = rows.nextHead();
+        for (long scanned = 0; head != null && head.row().main() <= at; scanned++) {
+          if (scanned >= scannedMax
+              || head.row().main() > scanTo
+              || slice.removed() >= rowsMax
+              || scannedBytes + slice.countedBytes >= STEP_BYTES_MAX) {
+            return slice;
+          }
+          scannedBytes += Math.min(head.countedBytes(), generation.pageBytes());
+          collectObsolete(slice, view, head, at);
+          slice.progress = new CompactionProgress(before.finished(), head.row().revision().next());
+          head = rows.nextHead();
         }
-        readAhead.reached(cursor.key(), cursor.val());
-        scannedBytes += cursor.val().remaining();
-        RevisionRow row = codec.decodeWithoutValue(cursor.key(), cursor.val());
-        collectObsolete(slice, txn, row, at);
-        slice.progress = new CompactionProgress(before.finished(), row.revision().next());
-        found = cursor.next();
       }
-      slice.progress = CompactionProgress.finishedAt(at);
     }
+    slice.progress = CompactionProgress.finishedAt(at);
     return slice;
   }
 
-  private void collectObsolete(Slice slice, Txn<ByteBuffer> txn, RevisionRow row, long at) {
-    Revision previous = row.previous();
-    if (previous != null) {
-      ByteBuffer key = obsoleteKeys.ofRevision(previous);
-      ByteBuffer found = generation.revs().get(txn, key);
-      if (found != null) {
-        slice.add(
-            codec.decodeWithoutValue(key, ReadAhead.whole(found)),
-            codec.size(key, found).valueBytes());
-      }
+  private static void collectObsolete(Slice slice, DiskView view, RowHead head, long at) {
+    RowHead superseded = view.superseded(head.row());
+    if (superseded != null) {
+      slice.add(superseded);
     }
-    if (row.isTombstone() && row.main() < at) {
-      slice.add(row, 0);
-      slice.keys.add(row);
+    if (head.row().isTombstone() && head.row().main() < at) {
+      slice.add(head);
+      slice.keys.add(head.row());
     }
   }
 }

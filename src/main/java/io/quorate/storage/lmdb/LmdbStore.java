@@ -355,6 +355,11 @@ public final class LmdbStore implements AutoCloseable {
    * @param rowsMax how many rows to remove at most
    */
   public CompactionStep compact(long at, int rowsMax) {
+    return compact(at, Long.MAX_VALUE, rowsMax);
+  }
+
+  /** The same, but only what the writes up to revision {@code scanTo} have made obsolete. */
+  public CompactionStep compact(long at, long scanTo, int rowsMax) {
     StoreMeta state = meta;
     Check.that(state != null && state.compacted() >= at, "compaction before its checkpoint");
     if (at != compactingAt) {
@@ -362,7 +367,7 @@ public final class LmdbStore implements AutoCloseable {
       compactionProgress = compactionProgress.rewound();
       compactingAt = at;
     }
-    Compactor.Slice slice = new Compactor(current).slice(compactionProgress, at, rowsMax);
+    Compactor.Slice slice = new Compactor(current).slice(compactionProgress, at, scanTo, rowsMax);
     CompactionProgress next = slice.progress();
     if (slice.removed() == 0 && next.finished() != at) {
       // After a restart these rows are scanned again.

@@ -2,6 +2,7 @@ package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RowSize;
@@ -109,6 +110,13 @@ final class LmdbView implements DiskView {
     ByteBuffer lmdbKey = keys.ofRevision(revision);
     ByteBuffer found = generation.revs().get(txn, lmdbKey);
     return found == null ? null : codec.size(lmdbKey, found);
+  }
+
+  @Override
+  public @Nullable RowHead headAt(Revision revision) {
+    ByteBuffer lmdbKey = keys.ofRevision(revision);
+    ByteBuffer found = generation.revs().get(txn, lmdbKey);
+    return found == null ? null : codec.head(lmdbKey, found, generation.pageBytes());
   }
 
   /** The row of {@code revs} that {@code key} points to. */
@@ -272,6 +280,7 @@ final class LmdbView implements DiskView {
     private final ReadAhead ahead = new ReadAhead(kernel, nanoTime);
     private final Revision from;
     private boolean started;
+    private int prefetchedRows;
 
     LmdbRevisionCursor(Revision from) {
       this.from = from;
@@ -286,6 +295,31 @@ final class LmdbView implements DiskView {
     @Override
     public boolean skim() {
       return advance(generation.pageBytes() / 2);
+    }
+
+    @Override
+    public @Nullable RowHead nextHead() {
+      if (!skim()) {
+        return null;
+      }
+      prefetchedRows = Math.max(0, prefetchedRows - 1);
+      if (prefetchedRows == 0 && cursor.val().remaining() > generation.pageBytes() / 2) {
+        prefetchHeads();
+      }
+      return codec.head(cursor.key(), cursor.val(), generation.pageBytes());
+    }
+
+    /** Asks for the first pages of the next large rows, which the device reads at once. */
+    private void prefetchHeads() {
+      try (Cursor<ByteBuffer> later = generation.revs().openCursor(txn)) {
+        boolean found = later.get(cursor.key(), GetOp.MDB_SET_RANGE);
+        for (; found && prefetchedRows < ValuePrefetch.ROWS_MAX; found = later.next()) {
+          prefetchedRows++;
+          if (later.val().remaining() > generation.pageBytes() / 2) {
+            kernel.willNeed(BufferProxies.address(later.val()), 1);
+          }
+        }
+      }
     }
 
     /** The fields that only a row has take at least 8 bytes, and protobuf adds at most as many. */

@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
@@ -141,6 +142,24 @@ final class RowCodec {
     return size != null ? size : RowSize.of(decode(lmdbKey, in));
   }
 
+  /**
+   * The head of a row of {@code revs}. The checksum is verified if that reads at most {@code
+   * verifiedBytesMax}, or if the fields contradict each other.
+   */
+  RowHead head(ByteBuffer lmdbKey, ByteBuffer in, int verifiedBytesMax) {
+    RowSize size = in.remaining() > verifiedBytesMax ? unverifiedSize(in) : null;
+    if (size != null && !size.isTombstone() && revision(in).equals(LmdbKeys.toRevision(lmdbKey))) {
+      RevisionRow row = decode(in, Bytes.EMPTY, false);
+      long version = row.kv().version();
+      if (version == 1
+          ? row.kv().createRevision() == row.main()
+          : version > 1 && row.previous() != null) {
+        return new RowHead(row, size.valueBytes());
+      }
+    }
+    return new RowHead(decodeWithoutValue(lmdbKey, in), size(lmdbKey, in).valueBytes());
+  }
+
   private @Nullable RowSize unverifiedSize(ByteBuffer in) {
     try {
       Revision previous = previous(in);
@@ -148,7 +167,7 @@ final class RowCodec {
       int keyBytes = (int) getVarLong(in);
       at += keyBytes;
       long valueBytes = isTombstone(in) ? 0 : getVarLong(in);
-      return valueBytes >= 0 && at + valueBytes + Integer.BYTES == in.limit()
+      return keyBytes >= 0 && valueBytes >= 0 && at + valueBytes + Integer.BYTES == in.limit()
           ? new RowSize((int) valueBytes, isTombstone(in), previous)
           : null;
     } catch (IndexOutOfBoundsException damaged) {

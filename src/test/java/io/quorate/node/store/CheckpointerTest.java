@@ -43,7 +43,7 @@ class CheckpointerTest {
   private Checkpointer.Dependencies dependencies() {
     return new Checkpointer.Dependencies(
         new CompactionHold(() -> 0, CompactionHold.HOLD_MAX),
-        at -> at <= archived,
+        at -> Math.min(at, archived),
         hashes,
         pacer,
         index -> heard.add("checkpoint"),

@@ -11,12 +11,16 @@ import io.quorate.core.mvcc.DiskRows;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.lmdbjava.Txn;
 
 class CompactionTest extends LmdbFixture {
   private void put(String key) {
@@ -151,8 +155,7 @@ class CompactionTest extends LmdbFixture {
       harness.write(putOf("large" + i, large));
     }
     harness.compact(harness.store().revision());
-    assertThat(harness.removeRows(100)).as("scanned all at once").isFalse();
-    assertThat(harness.removeRows(100)).isTrue();
+    assertThat(harness.removeRows(100)).as("read only the heads").isTrue();
 
     for (int i = 0; i < 6; i++) {
       put("large" + i);
@@ -162,6 +165,53 @@ class CompactionTest extends LmdbFixture {
     assertThat(harness.removeRows(100)).isTrue();
     assertThat(rows()).hasSize(6);
     assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
+  void removesNothingForTheWritesAfterItsScanLimit() {
+    List.of("a", "a", "a", "a").forEach(this::put);
+    harness.compact(5);
+    harness.flush();
+    assertThat(disk.store().compact(5, 3, 100).finished()).isFalse();
+    assertThat(rows()).containsExactly("a@3.0", "a@4.0", "a@5.0");
+    assertThat(disk.store().compact(5, 5, 100).finished()).isTrue();
+    assertThat(rows()).containsExactly("a@5.0");
+  }
+
+  @Test
+  void noDamageToTheHeadOfALargeRowRemovesALiveRow() {
+    String large = "v".repeat(100_000);
+    List.of("a", "b", "c", "a").forEach(key -> harness.write(putOf(key, large)));
+    harness.compact(5);
+    harness.flush();
+    LmdbGeneration generation = disk.store().generation();
+    ByteBuffer key = new LmdbKeys().ofRevision(new Revision(5, 0));
+    int refused = 0;
+    for (int bit = 0; bit < 12 * Byte.SIZE; bit++) {
+      int at = bit;
+      Runnable flip =
+          () ->
+              generation.write(
+                  txn -> {
+                    ByteBuffer good = Objects.requireNonNull(generation.revs().get(txn, key));
+                    ByteBuffer bad = ByteBuffer.allocateDirect(good.remaining()).put(good).flip();
+                    bad.put(at / 8, (byte) (bad.get(at / 8) ^ 1 << at % 8));
+                    generation.revs().put(txn, key, bad);
+                  });
+      flip.run();
+      try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
+        new Compactor(generation).slice(CompactionProgress.NONE, 5, 5, 100).remove(txn);
+        assertThat(generation.revs().stat(txn).entries).as("bit %d", bit).isEqualTo(3);
+        assertThat(generation.revs().get(txn, new LmdbKeys().ofRevision(new Revision(2, 0))))
+            .isNull();
+      } catch (CorruptStoreException noticed) {
+        refused++;
+      }
+      flip.run();
+    }
+    assertThat(refused)
+        .as("all but changes of the create revision and the version")
+        .isBetween(60, 95);
   }
 
   @Test
