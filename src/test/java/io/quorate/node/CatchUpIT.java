@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,10 +32,10 @@ class CatchUpIT {
   /** More than the 256 MiB that a leader keeps of the log of a small store. */
   private static final BulkData STORE = new BulkData("/store/", 3_500, 0, 100_000, 0);
 
-  private static final BulkData UPDATES = new BulkData("/store/", 10, 0, 100_000, 0);
+  private static final BulkData UPDATES = new BulkData("/store/", 10, 0, 10_000, 0);
 
   /** More than the log that every member keeps. */
-  private static final BulkData SMALL_STORE = new BulkData("/store/", 1_000, 0, 100_000, 0);
+  private static final BulkData SMALL_STORE = new BulkData("/small/", 700, 0, 100_000, 0);
 
   @TempDir Path folder;
   private final List<ServerProcess> running = new ArrayList<>();
@@ -46,14 +47,17 @@ class CatchUpIT {
   }
 
   /** Starts three members, and returns a follower that is down while {@code missed} is written. */
-  private ServerProcess missing(BulkData missed, List<String> command) throws IOException {
+  private ServerProcess missing(BulkData missed, List<String> command, BulkData... before)
+      throws IOException {
     all.addAll(ServerProcess.cluster(3, command, folder, ServerProcess.STABLE_LEADER));
     ServerProcess.startAll(all);
     ServerProcess leader = GrpcCalls.leader(all);
     ServerProcess absent = all.stream().filter(it -> it != leader).findFirst().orElseThrow();
     all.stream().filter(it -> it != absent).forEach(running::add);
-    absent.kill();
     try (EtcdClient client = new EtcdClient(leader.endpoint())) {
+      Stream.of(before).forEach(data -> data.write(client));
+      GrpcCalls.range(absent, "any", false);
+      absent.kill();
       missed.write(client);
     }
     return absent;
@@ -99,12 +103,13 @@ class CatchUpIT {
 
   @Test
   void fromTheLogOfItsLeader() throws Exception {
-    assertThat(catchUpUnderLoad(missing(STORE, Servers.underTest()))).isZero();
+    ServerProcess member = missing(STORE, Servers.underTest(), SMALL_STORE);
+    assertThat(catchUpUnderLoad(member)).isZero();
   }
 
   @Test
   void withOneSnapshotOfANewLeader() throws Exception {
-    ServerProcess member = missing(STORE, Servers.underTest());
+    ServerProcess member = missing(SMALL_STORE, Servers.underTest());
     GrpcCalls.changeLeader(running);
     assertThat(catchUpUnderLoad(member)).isOne();
     assertThat(member.logFile())
