@@ -38,10 +38,19 @@ public final class EventReader {
    * not be below {@code compacted}, from which the view has all rows. Ends early, after a whole
    * revision, once it has {@code bytesMax} bytes, and before a revision of more than {@code
    * revisionBytesMax}.
+   *
+   * @param withPrevious tells for which keys to read previous pairs
    */
   public static Slice read(
-      StoreView view, long compacted, long from, long to, long bytesMax, long revisionBytesMax) {
-    SliceCollector slice = new SliceCollector(view, compacted, to, bytesMax, revisionBytesMax);
+      StoreView view,
+      long compacted,
+      long from,
+      long to,
+      long bytesMax,
+      long revisionBytesMax,
+      Predicate<Bytes> withPrevious) {
+    SliceCollector slice =
+        new SliceCollector(view, compacted, to, bytesMax, revisionBytesMax, withPrevious);
     view.forEachRow(Revision.firstOf(from), true, slice);
     return new Slice(slice.events, slice.next);
   }
@@ -131,6 +140,7 @@ public final class EventReader {
     private final long to;
     private final long bytesMax;
     private final long revisionBytesMax;
+    private final Predicate<Bytes> withPrevious;
     private final List<Event> events = new ArrayList<>();
     private long next;
     private long bytes;
@@ -139,8 +149,15 @@ public final class EventReader {
     private int eventsBefore;
     private long bytesBefore;
 
-    SliceCollector(StoreView view, long compacted, long to, long bytesMax, long revisionBytesMax) {
+    SliceCollector(
+        StoreView view,
+        long compacted,
+        long to,
+        long bytesMax,
+        long revisionBytesMax,
+        Predicate<Bytes> withPrevious) {
       this.view = view;
+      this.withPrevious = withPrevious;
       this.compacted = compacted;
       this.to = to;
       this.bytesMax = bytesMax;
@@ -164,7 +181,8 @@ public final class EventReader {
         bytesBefore = bytes;
       }
       // As in etcd, a compacted revision gives no previous pair.
-      Event event = new Event(row.kv(), main - 1 < compacted ? null : previous(view, row));
+      boolean hasPrevious = main > compacted && withPrevious.test(row.key());
+      Event event = new Event(row.kv(), hasPrevious ? previous(view, row) : null);
       bytes += event.heapBytes();
       if (bytes - bytesBefore > revisionBytesMax) {
         events.subList(eventsBefore, events.size()).clear();

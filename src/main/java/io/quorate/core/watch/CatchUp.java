@@ -7,11 +7,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Delivers past revisions to unsynced watches, and moves them on. */
 final class CatchUp {
   /** How many ranges one pass over a large revision locates, for each watch of a slice. */
   private static final int LOCATED_RANGES_FACTOR = 4;
+
+  /** With more ranges that want previous pairs, a read returns those of all keys. */
+  private static final int PREVIOUS_RANGES_MAX = 256;
 
   private final WatcherStates states;
   private final EventSender sender;
@@ -24,6 +28,15 @@ final class CatchUp {
     this.states = states;
     this.sender = sender;
     this.watchersMax = watchersMax;
+  }
+
+  /**
+   * The ranges for which a read of history returns previous pairs, so that it serves all watches.
+   */
+  Set<KeyRange> previousRanges() {
+    Set<KeyRange> wanted = states.previousWanted();
+    return new LinkedHashSet<>(
+        wanted.size() > PREVIOUS_RANGES_MAX ? List.of(HistoryRead.Events.ALL_KEYS) : wanted);
   }
 
   /** The read for the watches that wait for {@code position}, a revision too large for memory. */
@@ -67,15 +80,25 @@ final class CatchUp {
    * inclusive, to {@code end}, exclusive.
    *
    * @param revision the newest revision
+   * @param complete tells whether the events have all that a watch needs; others are left alone
+   * @return whether there was such a watch
    */
-  void serve(long from, List<RevisionEvents> changes, long end, long revision) {
+  boolean serve(
+      long from,
+      List<RevisionEvents> changes,
+      long end,
+      long revision,
+      Predicate<Watcher> complete) {
     List<Watcher> served = new ArrayList<>();
     for (Set<Watcher> set : states.unsynced().subMap(from, true, end, false).values()) {
       for (Watcher watcher : set) {
-        if (served.size() < watchersMax) {
+        if (served.size() < watchersMax && complete.test(watcher)) {
           served.add(watcher);
         }
       }
+    }
+    if (served.isEmpty()) {
+      return false;
     }
     WatcherIndex index = new WatcherIndex();
     for (Watcher watcher : served) {
@@ -92,6 +115,7 @@ final class CatchUp {
         moveOn(watcher, end, revision);
       }
     }
+    return true;
   }
 
   private void serve(EquivalentWatchers equivalents, List<Event> matched, long end) {

@@ -1,10 +1,13 @@
 package io.quorate.core.watch;
 
+import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.EventReader;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.StoreView;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** A request of the hub to the store, which unsynced watches need to catch up. */
 public sealed interface HistoryRead {
@@ -32,9 +35,35 @@ public sealed interface HistoryRead {
    * @param toRevision the end, exclusive; above {@code fromRevision}
    * @param bytesMax how much to read, in bytes of the heap; a single revision may exceed it
    * @param revisionBytesMax the size above which a revision is not read
+   * @param previousOf the ranges whose events need their previous pairs
    */
-  record Events(long fromRevision, long toRevision, int bytesMax, long revisionBytesMax)
+  record Events(
+      long fromRevision,
+      long toRevision,
+      int bytesMax,
+      long revisionBytesMax,
+      Set<KeyRange> previousOf)
       implements HistoryRead {
+    static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
+
+    /** Whether the events of this read have all that {@code watcher} needs. */
+    boolean serves(Watcher watcher) {
+      return !Watcher.wantsPrevious(watcher.flags)
+          || previousOf.contains(watcher.range)
+          || previousOf.contains(ALL_KEYS);
+    }
+
+    /** Tells whether a key is in one of {@link #previousOf}. */
+    Predicate<Bytes> needsPrevious() {
+      IntervalTree<KeyRange> ranges = new IntervalTree<>();
+      previousOf.forEach(range -> ranges.put(range, range));
+      return key -> {
+        boolean[] found = {false};
+        ranges.forEachContaining(key, range -> found[0] = true);
+        return found[0];
+      };
+    }
+
     @Override
     public Execution begin() {
       return (view, compacted) -> Optional.of(read(view, compacted));
@@ -46,7 +75,8 @@ public sealed interface HistoryRead {
       }
       long to = Math.min(toRevision - 1, view.revision());
       EventReader.Slice slice =
-          EventReader.read(view, compacted, fromRevision, to, bytesMax, revisionBytesMax);
+          EventReader.read(
+              view, compacted, fromRevision, to, bytesMax, revisionBytesMax, needsPrevious());
       return slice.next() == fromRevision
           ? new HistorySlice.TooLarge()
           : new HistorySlice.Events(RevisionEvents.split(slice.events()), slice.next());

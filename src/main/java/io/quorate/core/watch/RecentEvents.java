@@ -25,6 +25,7 @@ final class RecentEvents {
   private long droppedBytes;
   private long bytes;
   private long from;
+  private long lentBytes;
 
   RecentEvents(long bytesMax, long from) {
     this.bytesMax = bytesMax;
@@ -39,7 +40,13 @@ final class RecentEvents {
   void add(RevisionEvents change) {
     changes.add(change);
     bytes += change.sizeBytes();
-    trimTo(bytesMax);
+    trimTo(bytesMax - lentBytes);
+  }
+
+  /** Leaves {@code lent} bytes of the bound to other events, until the next call. */
+  void lend(long lent) {
+    lentBytes = lent;
+    trimTo(bytesMax - lentBytes);
   }
 
   /** No watch is behind, so few events are kept: the collector copies them again and again. */

@@ -9,8 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Set;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
@@ -33,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * 8, so the next {@link #catchUp} delivers 8 and 9 from there, and the watch is synced. If the
  * stream is full after 7, the watch becomes a victim with next revision 8 instead, and is unsynced
  * again after {@link #onWritable}, whatever the revision of the store is by then.
+ *
+ * <p>What a full stream has not taken of a slice of history stays in {@link KeptSlices}, so that it
+ * is read only once.
  *
  * <p>A revision that is too large for memory reaches no watch through the hub. All watches become
  * unsynced; one pass over its keys locates the events of each range; and the streams that have some
@@ -60,6 +62,7 @@ public final class WatchHub {
   private final WatcherStates states = new WatcherStates();
   private final EventSender sender = new EventSender();
   private final CatchUp catchUp;
+  private final KeptSlices kept;
   private final TreeSet<WatchStream> progressDue =
       new TreeSet<>(
           Comparator.comparingLong((WatchStream stream) -> stream.progressDueNanos)
@@ -92,6 +95,7 @@ public final class WatchHub {
     this.compactRevision = compactRevision;
     this.jitter = jitter;
     this.catchUp = new CatchUp(states, sender, limits.catchUpWatchersMax());
+    this.kept = new KeptSlices(states, limits.keptBytesMax());
     this.recent = new RecentEvents(limits.recentBytesMax(), revision + 1);
   }
 
@@ -254,6 +258,7 @@ public final class WatchHub {
    */
   public void onCompacted(long compacted) {
     compactRevision = Math.max(compactRevision, compacted);
+    kept.onCompacted(compactRevision);
   }
 
   /**
@@ -314,20 +319,35 @@ public final class WatchHub {
   }
 
   /**
-   * Delivers one slice of the recent events to unsynced watches that need nothing older.
+   * Delivers the kept slices of history, and one slice of the recent events, to the unsynced
+   * watches that need nothing older.
    *
    * @return whether there is more to do at once
    */
   public boolean catchUp() {
     states.releaseVictims();
+    boolean served = serveKept();
     Long position = states.unsynced().ceilingKey(recent.from());
     if (position == null) {
-      return false;
+      return served;
     }
     List<RevisionEvents> changes = recent.read(position, limits.historyBytesMax());
     long end = changes.isEmpty() ? revision + 1 : changes.get(changes.size() - 1).revision() + 1;
-    catchUp.serve(position, changes.stream().map(this::afterCompaction).toList(), end, revision);
-    return states.mayReleaseVictims() || states.unsynced().ceilingKey(recent.from()) != null;
+    catchUp.serve(
+        position, changes.stream().map(this::afterCompaction).toList(), end, revision, any -> true);
+    return served
+        || states.mayReleaseVictims()
+        || states.unsynced().ceilingKey(recent.from()) != null;
+  }
+
+  private boolean serveKept() {
+    boolean served = false;
+    for (KeptSlices.Slice slice : kept.all()) {
+      served |= catchUp.serve(slice.from(), slice.changes(), slice.end(), revision, slice::serves);
+    }
+    kept.trim();
+    recent.lend(kept.bytes());
+    return served;
   }
 
   /**
@@ -346,22 +366,40 @@ public final class WatchHub {
       reading = catchUp.locate(large);
       return reading;
     }
-    NavigableMap<Long, Set<Watcher>> behind = states.unsynced().headMap(recent.from(), false);
-    while (!behind.isEmpty()) {
-      Long position = sweep ? behind.ceilingKey(sweepRevision) : behind.lastKey();
-      if (position == null) {
-        position = behind.firstKey();
-      }
-      states.moveFullToVictims(position);
-      if (behind.containsKey(position)) {
-        sweep = !sweep;
-        reading =
-            new HistoryRead.Events(
-                position, recent.from(), limits.historyBytesMax(), limits.revisionBytesMax());
-        return reading;
-      }
+    Long position = firstToRead(sweep ? behind(sweepRevision) : behind(0).descendingSet());
+    if (position == null && sweep) {
+      position = firstToRead(behind(0));
     }
-    return null;
+    if (position != null) {
+      sweep = !sweep;
+      reading =
+          new HistoryRead.Events(
+              position,
+              recent.from(),
+              limits.historyBytesMax(),
+              limits.revisionBytesMax(),
+              catchUp.previousRanges());
+    }
+    return reading;
+  }
+
+  /** The next revisions of the unsynced watches, from {@code from} up to the recent events. */
+  private NavigableSet<Long> behind(long from) {
+    long end = recent.from();
+    return states.unsynced().navigableKeySet().subSet(Math.min(from, end), true, end, false);
+  }
+
+  /** The first of {@code positions} at which a watch with a writable stream needs a read. */
+  private @Nullable Long firstToRead(NavigableSet<Long> positions) {
+    Long position = positions.isEmpty() ? null : positions.first();
+    while (position != null) {
+      states.moveFullToVictims(position);
+      if (positions.contains(position) && !kept.serveAllAt(position)) {
+        break;
+      }
+      position = positions.higher(position);
+    }
+    return position;
   }
 
   /** The result of the read in flight. */
@@ -380,7 +418,12 @@ public final class WatchHub {
       long end = events.nextRevision();
       Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
       sweepRevision = end;
-      catchUp.serve(from, events.changes(), end, revision);
+      HistoryRead.Events request = (HistoryRead.Events) read;
+      catchUp.serve(from, events.changes(), end, revision, request::serves);
+      if (from > compactRevision) {
+        kept.add(request, events);
+        recent.lend(kept.bytes());
+      }
     } else if (slice instanceof HistorySlice.Located located) {
       sweepRevision = from + 1;
       catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);

@@ -6,8 +6,8 @@ import io.quorate.core.mvcc.WriteLimits;
 /**
  * The limits of a {@link WatchHub}.
  *
- * @param recentBytesMax how many bytes of recent events to keep in memory, from which watches catch
- *     up
+ * @param recentBytesMax how many bytes of events to keep in memory for watches that catch up: the
+ *     recent events, and the parts of history that full streams have not taken yet
  * @param responseBytesMax a response of this many bytes takes no further revision
  * @param historyBytesMax how many bytes one read of history returns
  * @param revisionBytesMax the size above which a revision is sent from the store, in parts
@@ -31,10 +31,15 @@ public record WatchLimits(
       new WatchLimits(
           (int) Heap.scaled(4L * MIB),
           MIB / 16,
-          MIB,
+          (int) Heap.scaled(MIB),
           WriteLimits.DEFAULT.eventBytes(),
           4096,
           PROGRESS_NANOS);
+
+  /** How much of {@link #recentBytesMax} the slices of history may take. */
+  long keptBytesMax() {
+    return recentBytesMax / 4L * 3;
+  }
 
   /** These limits with another interval; a shorter one than 100 ms becomes 100 ms, as in etcd. */
   public WatchLimits withProgressInterval(long nanos) {

@@ -1,9 +1,12 @@
 package io.quorate.core.watch;
 
 import io.quorate.base.Check;
+import io.quorate.core.mvcc.KeyRange;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
@@ -25,6 +28,10 @@ final class WatcherStates {
   private final NavigableMap<Long, Set<Watcher>> unsynced = new TreeMap<>();
   // Streams that are writable and, as far as is known, have victims.
   private final Set<WatchStream> writable = new LinkedHashSet<>();
+  // The numbers of victims by next revision.
+  private final NavigableMap<Long, Integer> victims = new TreeMap<>();
+  // The numbers of slow watches that want previous pairs, by range.
+  private final Map<KeyRange, Integer> previousWanted = new LinkedHashMap<>();
   private int watchers;
   private int slow;
 
@@ -51,6 +58,20 @@ final class WatcherStates {
   /** The number of unsynced watches and victims. */
   int slow() {
     return slow;
+  }
+
+  /**
+   * The lowest next revision of a slow watch from {@code from} on; {@link Long#MAX_VALUE} for none.
+   */
+  long firstNeeded(long from) {
+    return Math.min(
+        Objects.requireNonNullElse(unsynced.ceilingKey(from), Long.MAX_VALUE),
+        Objects.requireNonNullElse(victims.ceilingKey(from), Long.MAX_VALUE));
+  }
+
+  /** The ranges of the slow watches that want previous pairs; only {@link #move} changes them. */
+  Set<KeyRange> previousWanted() {
+    return previousWanted.keySet();
   }
 
   /** The lowest start revision of the future watches; {@link Long#MAX_VALUE} for none. */
@@ -148,10 +169,20 @@ final class WatcherStates {
       case UNSYNCED, VICTIM -> {
         slow += one;
         watcher.stream.unready += one;
+        if (watcher.state == Watcher.SyncState.VICTIM) {
+          count(victims, watcher.nextRevision, one);
+        }
+        if (Watcher.wantsPrevious(watcher.flags)) {
+          count(previousWanted, watcher.range, one);
+        }
       }
       case FUTURE -> watcher.stream.unready += one;
       case SYNCED, GONE -> {}
     }
+  }
+
+  private static <K> void count(Map<K, Integer> counts, K key, int one) {
+    counts.merge(key, one, (count, added) -> count + added == 0 ? null : count + added);
   }
 
   private static void put(NavigableMap<Long, Set<Watcher>> byRevision, Watcher watcher) {

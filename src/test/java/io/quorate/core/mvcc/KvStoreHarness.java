@@ -100,7 +100,8 @@ public final class KvStoreHarness {
   public EventReader.Slice events(long from, long to, long bytesMax) {
     try (DiskView view = disk.openView()) {
       StoreView rows = new StoreView(store.memtables(), view);
-      return EventReader.read(rows, rows.compacted(), from, to, bytesMax, Long.MAX_VALUE);
+      return EventReader.read(
+          rows, rows.compacted(), from, to, bytesMax, Long.MAX_VALUE, key -> true);
     }
   }
 

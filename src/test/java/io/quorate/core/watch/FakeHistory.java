@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A history of events in memory, which answers the reads of a hub. */
@@ -14,6 +15,11 @@ public final class FakeHistory {
   public final List<RevisionEvents> changes = new ArrayList<>();
   private final Map<Bytes, MvccKeyValue> current = new HashMap<>();
   public long compacted;
+
+  /** How many revisions and previous pairs the reads have returned. */
+  int revisionsRead;
+
+  int previousRead;
 
   public long revision() {
     return changes.size();
@@ -44,10 +50,18 @@ public final class FakeHistory {
       return new HistorySlice.Compacted(compacted);
     }
     List<RevisionEvents> slice = new ArrayList<>();
+    Predicate<Bytes> needsPrevious = read.needsPrevious();
     long bytes = 0;
     long next = read.fromRevision();
     while (next < read.toRevision() && bytes < read.bytesMax()) {
-      RevisionEvents change = changes.get((int) next - 1);
+      List<Event> events = new ArrayList<>();
+      for (Event event : changes.get((int) next - 1).events()) {
+        boolean whole = needsPrevious.test(event.kv().key());
+        events.add(whole ? event : new Event(event.kv(), null));
+        previousRead += whole && event.prevKv() != null ? 1 : 0;
+      }
+      RevisionEvents change = new RevisionEvents(next, events);
+      revisionsRead++;
       slice.add(change);
       bytes += change.sizeBytes();
       next++;

@@ -242,7 +242,14 @@ class WatchHubModelTest {
     private void assertReceivedUpTo(Model model, long revision) {
       assertThat(model.lastEvent).isLessThanOrEqualTo(revision);
       long last = Math.min(revision, history.revision());
-      assertThat(model.got).isEqualTo(expected(model, model.checked + 1, last));
+      List<Event> expected = expected(model, model.checked + 1, last);
+      assertThat(model.got.stream().map(Event::kv).toList())
+          .isEqualTo(expected.stream().map(Event::kv).toList());
+      for (int i = 0; i < expected.size() && model.request.options().prevKv(); i++) {
+        if (expected.get(i).revision() > history.compacted) {
+          assertThat(model.got.get(i).prevKv()).isEqualTo(expected.get(i).prevKv());
+        }
+      }
       model.got.clear();
       model.checked = Math.max(model.checked, last);
     }

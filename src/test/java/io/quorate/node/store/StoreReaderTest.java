@@ -241,7 +241,8 @@ class StoreReaderTest {
     long from = Math.max(2, Math.max(view.compacted() + 1, revision - 3));
     if (from <= revision) {
       EventReader.Slice slice =
-          EventReader.read(view, view.compacted(), from, revision, Long.MAX_VALUE, Long.MAX_VALUE);
+          EventReader.read(
+              view, view.compacted(), from, revision, Long.MAX_VALUE, Long.MAX_VALUE, key -> true);
       long writes = (revision - from + 1) * (KEYS + 1);
       assertThat(slice.events()).hasSize((int) writes);
       assertThat(slice.next()).isEqualTo(revision + 1);

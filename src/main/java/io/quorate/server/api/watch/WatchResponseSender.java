@@ -13,8 +13,6 @@ import io.quorate.platform.threads.ConnectionGuard;
 import io.quorate.proto.etcd.WatchResponse;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayDeque;
-import java.util.function.LongSupplier;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +48,7 @@ final class WatchResponseSender implements WatchSink {
   private final ResponseStream out;
   private final WatchEncoder encoder;
   private final StoredEventsSender.Settings settings;
-  private final LongUnaryOperator budgetBytes;
-  private final LongSupplier responseBytes;
+  private final QueueBudget.Share share;
   private final Hub hub;
   private final ConnectionGuard guard;
   private final ArrayDeque<Waiting> overflow = new ArrayDeque<>();
@@ -65,15 +62,13 @@ final class WatchResponseSender implements WatchSink {
   /**
    * A sender for the stream {@code out}.
    *
-   * @param budgetBytes how much the stream may queue at the moment, for a size of its events
-   * @param responseBytes how many bytes of events one response may hold at the moment
+   * @param share how much the stream may queue; {@link #dropped} closes it
    */
   WatchResponseSender(
       ResponseStream out,
       WatchEncoder encoder,
       StoredEventsSender.Settings settings,
-      LongUnaryOperator budgetBytes,
-      LongSupplier responseBytes,
+      QueueBudget.Share share,
       Hub hub,
       RequestContext context) {
     this.guard = context.guard();
@@ -82,8 +77,7 @@ final class WatchResponseSender implements WatchSink {
     this.overflowClaim = context.holder().claim(HeapUse.RESPONSES);
     this.encoder = encoder;
     this.settings = settings;
-    this.budgetBytes = budgetBytes;
-    this.responseBytes = responseBytes;
+    this.share = share;
     this.hub = hub;
   }
 
@@ -94,7 +88,7 @@ final class WatchResponseSender implements WatchSink {
       return Long.MAX_VALUE;
     }
     boolean wait;
-    long budget = budgetBytes.applyAsLong(eventBytes);
+    long budget = share.queueBytes(eventBytes);
     synchronized (this) {
       long room = overflow.isEmpty() ? budget - out.queuedBytes() : 0;
       if (room > 0) {
@@ -111,7 +105,7 @@ final class WatchResponseSender implements WatchSink {
 
   @Override
   public long responseBytes() {
-    return responseBytes.getAsLong();
+    return share.responseBytes();
   }
 
   @Override
@@ -129,6 +123,7 @@ final class WatchResponseSender implements WatchSink {
       eventBytes =
           average + (sample.key().size() + sample.value().size() - average) / AVERAGED_EVENTS;
       encoder.encode(events, message -> offer(new Encoded(message)));
+      share.onQueued(eventBytes);
     } else if (delivery instanceof Delivery.Stored stored) {
       offer(new InStore(stored));
     } else {
@@ -148,6 +143,7 @@ final class WatchResponseSender implements WatchSink {
 
   /** The hub has dropped the stream with its watches. */
   void dropped() {
+    share.close();
     watches.close();
     overflowClaim.close();
   }
@@ -185,7 +181,7 @@ final class WatchResponseSender implements WatchSink {
 
   private void awaitRoom() {
     out.pauseRequests();
-    out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
+    out.onWritable(share.queueBytes(eventBytes) / 2, this::onWritable);
   }
 
   private boolean isQueued(Waiting response) {
@@ -211,7 +207,7 @@ final class WatchResponseSender implements WatchSink {
     } else if (next instanceof InStore inStore) {
       sendFromStore(inStore.stored());
     } else {
-      out.onWritable(budgetBytes.applyAsLong(eventBytes) / 2, this::onWritable);
+      out.onWritable(share.queueBytes(eventBytes) / 2, this::onWritable);
     }
   }
 

@@ -24,7 +24,6 @@ import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -34,32 +33,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  *
  * <p>It is the one service without a generated handler: an event is encoded once for all the
  * streams that get it, and a handler would encode it for each of them.
- *
- * <p>All streams share one budget for queued bytes, and another one for the response that may
- * exceed the queue. Each stream gets an equal share, within limits, so that slow clients cannot
- * exhaust the memory, however many there are.
  */
 public final class WatchService implements StreamMethod {
-  private static final long BUDGET_BYTES = 64L << 20;
-
-  // A short queue is better for a client that cannot keep up. Its watches become unsynced and then
-  // get many revisions in one response, which costs the client a fifth of single ones. Measured
-  // with etcd's benchmark, 100 streams of 100 watches: 1 MiB 0.2, 64 KiB 1.2, 32 KiB 1.4 million
-  // events/s.
-  private static final long SHARE_BYTES_MAX = 32L << 10;
-  private static final long SHARE_BYTES_MIN = 16L << 10;
-
-  // That cost depends on the number of events, so large ones get a longer queue. Otherwise a few
-  // objects of Kubernetes in one batch would unsync the watches of a client that does keep up.
-  private static final long QUEUED_EVENTS = 256;
-  private static final long LONG_QUEUES_BUDGET_BYTES = Heap.scaled(16L << 20);
-  private static final long LONG_QUEUE_BYTES_MAX = 1L << 20;
-
-  // A response that catches up is large. With 32 KiB, the 10,000 watches of that load all
-  // lag by some hundred events at once; with 128 KiB, some of them at a time catch up.
-  private static final long RESPONSES_BUDGET_BYTES = 32L << 20;
-  private static final long RESPONSE_BYTES_MAX = 128L << 10;
-
   /** A stream is not read while its requests that wait for the actor take this much of the heap. */
   static final int WAITING_BYTES_MAX = 64 << 10;
 
@@ -78,7 +53,7 @@ public final class WatchService implements StreamMethod {
   private final WatchGuard guard;
   private final WatchEncoder encoder;
   private final AtomicLong ids = new AtomicLong();
-  private final AtomicInteger open = new AtomicInteger();
+  private final QueueBudget budget = new QueueBudget();
 
   /**
    * The service of one member.
@@ -113,12 +88,11 @@ public final class WatchService implements StreamMethod {
     HeapClaim state = context.holder().claim(HeapUse.CONNECTIONS);
     state.reserve(STREAM_BYTES);
     long id = ids.incrementAndGet();
-    open.incrementAndGet();
     var settings =
         new StoredEventsSender.Settings(access.guardedBy(context.guard()), facts, requestBytesMax);
     WatchResponseSender sender =
         new WatchResponseSender(
-            out, encoder, settings, this::shareBytes, this::responseBytes, hubOf(id), context);
+            out, encoder, settings, budget.open(out::queuedBytes), hubOf(id), context);
     actor.tell(new WatchActor.Open(id, sender));
     return new Stream(context, id, out, sender, state);
   }
@@ -136,21 +110,6 @@ public final class WatchService implements StreamMethod {
         actor.tell(new WatchActor.Fence(then));
       }
     };
-  }
-
-  private long shareBytes(long eventBytes) {
-    return Math.max(
-        share(BUDGET_BYTES, SHARE_BYTES_MAX),
-        share(
-            LONG_QUEUES_BUDGET_BYTES, Math.min(LONG_QUEUE_BYTES_MAX, QUEUED_EVENTS * eventBytes)));
-  }
-
-  private long responseBytes() {
-    return share(RESPONSES_BUDGET_BYTES, RESPONSE_BYTES_MAX);
-  }
-
-  private long share(long budgetBytes, long bytesMax) {
-    return Math.max(SHARE_BYTES_MIN, Math.min(bytesMax, budgetBytes / Math.max(1, open.get())));
   }
 
   private final class Stream implements StreamHandler {
@@ -251,7 +210,6 @@ public final class WatchService implements StreamMethod {
     @Override
     public void onCancel() {
       if (cancelled.compareAndSet(false, true)) {
-        open.decrementAndGet();
         sender.close();
         actor.tell(new WatchActor.Close(id));
         actor.tell(new WatchActor.Fence(this::dropped));

@@ -37,8 +37,7 @@ class WatchResponseSenderTest {
             out,
             new WatchEncoder(facts, 1 << 20),
             new StoredEventsSender.Settings(null, facts, 0),
-            eventBytes -> 0,
-            () -> QUEUE_BYTES,
+            new QueueBudget().open(out::queuedBytes),
             new IdleHub(),
             RequestContext.of("", Map.of()));
     sender.send(new Delivery.Refused(1, "x".repeat(QUEUE_BYTES)));
