@@ -74,7 +74,7 @@ public final class RangeReader {
    * @param revision the newest revision when it was read
    * @param kvs the pairs
    * @param nextKey the first key that follows in the range, or null
-   * @param restCount how many follow if this part completes the pairs asked for; else 0
+   * @param restCount how many follow if this part completes the pairs asked for, and these were to be counted; else 0
    */
   public record Chunk(
       long revision, List<MvccKeyValue> kvs, @Nullable Bytes nextKey, long restCount) {
@@ -88,9 +88,11 @@ public final class RangeReader {
    * Reads the first {@code limit} pairs of {@code range}, by key, or fewer once they take {@code
    * bytesMax} of the heap; {@code wanted} is how many are still to be read in total. The range has
    * no bounds. If it has a sort target but no order, each chunk is sorted by itself.
+   *
+   * @param countsRest whether to count the pairs after the last one that is wanted
    */
   public static Chunk chunk(
-      StoreView view, KvOp.Range range, long limit, long wanted, long bytesMax) {
+      StoreView view, KvOp.Range range, long limit, long wanted, long bytesMax, boolean countsRest) {
     check(view, range.revision());
     long at = range.revision() > 0 ? range.revision() : view.revision();
     try (StoreView.Scan scan = view.scan(range.keys(), at, needsValues(range))) {
@@ -106,7 +108,7 @@ public final class RangeReader {
       if (more && size == wanted) {
         // It takes part in the sort, as in a range that is not streamed.
         kvs.add(scan.row().kv());
-        rest = 1 + scan.countRest();
+        rest = countsRest ? 1 + scan.countRest() : 0;
       }
       if (!range.isByKey()) {
         kvs.sort(TopRows.order(range.sort()));

@@ -92,7 +92,7 @@ public final class KvStoreHarness {
   public RangeReader.Chunk chunk(KvOp.Range range, long limit, long wanted) {
     try (DiskView view = disk.openView()) {
       return RangeReader.chunk(
-          new StoreView(store.memtables(), view), range, limit, wanted, Long.MAX_VALUE);
+          new StoreView(store.memtables(), view), range, limit, wanted, Long.MAX_VALUE, true);
     }
   }
 

@@ -119,7 +119,8 @@ public final class KvService implements KV {
   @Override
   public Source<RangeStreamResponse, NotUsed> rangeStream(RangeRequest request) {
     KvOp.Range range = RangeChunks.checked(KvRequests.range(request));
-    return new RangeChunks(access(range), responses, range, shared.requestBytesMax())
+    return new RangeChunks(
+            access(range), shared.pageCounts(), responses, range, shared.requestBytesMax())
         .source(request.getSerializable(), call.context());
   }
 

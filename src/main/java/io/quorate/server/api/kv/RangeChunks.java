@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.config.MemoryLimits;
@@ -34,7 +35,9 @@ final class RangeChunks {
   private static final int CHUNK_PAIRS_FIRST = 10;
 
   private final ReadAccess access;
+  private final PageCounts pageCounts;
   private final KvResponses responses;
+  private final KeyRange keys;
   private final long chunkBytesTarget;
 
   // Used by the stream.
@@ -43,10 +46,19 @@ final class RangeChunks {
   private long pairsLeft;
   private long sent;
   private long headerRevision;
+  private long readRevision;
+  private long knownCount = PageCounts.UNKNOWN;
 
-  RangeChunks(ReadAccess access, KvResponses responses, KvOp.Range range, long chunkBytesTarget) {
+  RangeChunks(
+      ReadAccess access,
+      PageCounts pageCounts,
+      KvResponses responses,
+      KvOp.Range range,
+      long chunkBytesTarget) {
     this.access = access;
+    this.pageCounts = pageCounts;
     this.responses = responses;
+    this.keys = range.keys();
     this.remaining = range;
     this.pairsLeft = range.limit() <= 0 ? Long.MAX_VALUE : range.limit();
     this.chunkBytesTarget = Math.min(chunkBytesTarget, MemoryLimits.CHUNK_BYTES / 2);
@@ -104,25 +116,23 @@ final class RangeChunks {
           new KvOpResult.Range(counted.revision(), List.of(), false, counted.count()));
     }
     long limit = Math.min(chunkPairs, pairsLeft);
-    RangeReader.Chunk chunk =
-        access.read(
-            view -> RangeReader.chunk(view, range, limit, pairsLeft, MemoryLimits.CHUNK_BYTES));
-    if (headerRevision == 0) {
-      headerRevision = chunk.revision();
-    }
+    RangeReader.Chunk chunk = access.read(view -> read(view, range, limit));
     List<MvccKeyValue> kvs = chunk.kvs();
     sent += kvs.size();
     pairsLeft -= kvs.size();
     Bytes nextKey = pairsLeft == 0 ? null : chunk.nextKey();
     if (nextKey == null) {
-      return responses.range(
-          new KvOpResult.Range(headerRevision, kvs, chunk.more(), sent + chunk.restCount()));
+      long count = knownCount == PageCounts.UNKNOWN ? sent + chunk.restCount() : knownCount;
+      if (chunk.more() && range.isByKey()) {
+        pageCounts.put(keys.above(kvs.get(kvs.size() - 1).key()), readRevision, count - sent);
+      }
+      return responses.range(new KvOpResult.Range(headerRevision, kvs, chunk.more(), count));
     }
     remaining =
         new KvOp.Range(
             new KeyRange(nextKey, range.keys().to()),
             0,
-            range.revision() > 0 ? range.revision() : headerRevision,
+            readRevision,
             range.sort(),
             range.keysOnly(),
             false,
@@ -136,5 +146,15 @@ final class RangeChunks {
       chunkPairs = Math.max(1, limit / 2);
     }
     return message;
+  }
+
+  private RangeReader.Chunk read(StoreView view, KvOp.Range range, long limit) {
+    if (sent == 0) {
+      headerRevision = view.revision();
+      readRevision = range.revision() > 0 ? range.revision() : headerRevision;
+      knownCount = pageCounts.get(keys, readRevision);
+    }
+    boolean counts = knownCount == PageCounts.UNKNOWN;
+    return RangeReader.chunk(view, range, limit, pairsLeft, MemoryLimits.CHUNK_BYTES, counts);
   }
 }

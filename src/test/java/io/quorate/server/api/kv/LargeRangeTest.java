@@ -38,6 +38,7 @@ import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.proto.etcd.RangeStreamResponse;
 import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.server.api.TestClients;
@@ -205,6 +206,39 @@ class LargeRangeTest {
                 .status()
                 .isOk())
         .isTrue();
+  }
+
+  /** The last chunk, which has the count. */
+  private static RangeResponse streamed(RangeRequest.Builder request) throws Exception {
+    TestCall call =
+        TestCall.stream(channel, KV.name + "/RangeStream")
+            .read(KEYS)
+            .send(request.build().toByteArray())
+            .end();
+    assertThat(call.status().isOk()).isTrue();
+    List<byte[]> chunks = call.messages();
+    return RangeStreamResponse.parseFrom(chunks.get(chunks.size() - 1)).getRangeResponse();
+  }
+
+  @Test
+  void onlyTheFirstPageOfAStreamedListCountsItsKeys() throws Exception {
+    assertThat(put("first").isOk()).isTrue();
+    RangeResponse page = streamed(all().setLimit(300));
+    long revision = page.getHeader().getRevision();
+    for (int left = KEYS; page.getMore(); left -= 300) {
+      assertThat(page.getCount()).isEqualTo(left);
+      Bytes last = Bytes.wrap(page.getKvs(page.getKvsCount() - 1).getKey().toByteArray());
+      KeyRange rest = new KeyRange(KeyRange.successor(last), Bytes.utf8("k0"));
+      assertThat(pageCounts.get(rest, revision)).isEqualTo(left - 300);
+      ByteString from = ByteString.copyFrom(rest.from().toArray());
+      page = streamed(all().setKey(from).setRevision(revision).setLimit(300));
+    }
+    assertThat(page.getCount()).isEqualTo(KEYS % 300);
+    // Nothing else could return a wrong number.
+    pageCounts.put(new KeyRange(Bytes.utf8("k/0"), Bytes.utf8("k0")), revision, 7_000);
+    RangeRequest.Builder known = all().setKey(ByteString.copyFromUtf8("k/0")).setLimit(30);
+    assertThat(streamed(known.setRevision(revision)).getCount()).isEqualTo(7_000);
+    assertThat(streamed(known.setRevision(revision - 1)).getCount()).isEqualTo(KEYS);
   }
 
   @Test
