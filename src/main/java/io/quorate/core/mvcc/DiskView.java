@@ -162,6 +162,14 @@ public interface DiskView extends AutoCloseable {
     /** The row under the cursor; without its value when {@code withValue} is false. */
     RevisionRow row(boolean withValue);
 
+    /**
+     * The pair under the cursor and the size of its value. It may lack a value that was not read;
+     * then no checksum has confirmed the size.
+     */
+    default SizedPair sized() {
+      return SizedPair.of(row(true).kv());
+    }
+
     @Override
     void close();
   }

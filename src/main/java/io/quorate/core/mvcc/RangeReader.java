@@ -74,7 +74,8 @@ public final class RangeReader {
    * @param revision the newest revision when it was read
    * @param kvs the pairs
    * @param nextKey the first key that follows in the range, or null
-   * @param restCount how many follow if this part completes the pairs asked for, and these were to be counted; else 0
+   * @param restCount how many follow if this part completes the pairs asked for, and these were to
+   *     be counted; else 0
    */
   public record Chunk(
       long revision, List<MvccKeyValue> kvs, @Nullable Bytes nextKey, long restCount) {
@@ -92,7 +93,12 @@ public final class RangeReader {
    * @param countsRest whether to count the pairs after the last one that is wanted
    */
   public static Chunk chunk(
-      StoreView view, KvOp.Range range, long limit, long wanted, long bytesMax, boolean countsRest) {
+      StoreView view,
+      KvOp.Range range,
+      long limit,
+      long wanted,
+      long bytesMax,
+      boolean countsRest) {
     check(view, range.revision());
     long at = range.revision() > 0 ? range.revision() : view.revision();
     try (StoreView.Scan scan = view.scan(range.keys(), at, needsValues(range))) {
@@ -122,6 +128,16 @@ public final class RangeReader {
   public interface Visitor {
     /** Takes a pair, as the response shows it; false ends the scan before the next one. */
     boolean visit(MvccKeyValue kv);
+
+    /** Whether the size of the next value is enough; then the scan calls {@link #visitSized}. */
+    default boolean needsOnlySize() {
+      return false;
+    }
+
+    /** Like {@link #visit}, for a pair whose value may be unread and its size unverified. */
+    default boolean visitSized(SizedPair pair) {
+      return visit(pair.kv());
+    }
   }
 
   /**
@@ -153,17 +169,28 @@ public final class RangeReader {
         view.scan(range.keys(), at, needsValues(range), range.scansBackwards())) {
       long visited = 0;
       long unvisited = 0;
-      while (scan.next()) {
-        MvccKeyValue kv = scan.row().kv();
+      while (true) {
+        SizedPair sized = null;
+        boolean found;
+        if (!range.keysOnly() && visitor.needsOnlySize()) {
+          sized = scan.nextSized();
+          found = sized != null;
+        } else {
+          found = scan.next();
+        }
+        if (!found) {
+          return new ScanEnd(false, false, unvisited);
+        }
+        MvccKeyValue kv = sized != null ? sized.kv() : scan.row().kv();
         if (!range.bounds().admit(kv)) {
           unvisited++;
         } else if (visited++ == pairsMax) {
           return new ScanEnd(false, true, unvisited + (countsRest ? 1 + scan.countRest() : 0));
-        } else if (!visitor.visit(project(kv, range)) && visited < pairsMax) {
+        } else if (!(sized != null ? visitor.visitSized(sized) : visitor.visit(project(kv, range)))
+            && visited < pairsMax) {
           return new ScanEnd(true, false, unvisited);
         }
       }
-      return new ScanEnd(false, false, unvisited);
     }
   }
 

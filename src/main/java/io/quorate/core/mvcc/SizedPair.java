@@ -5,4 +5,9 @@ package io.quorate.core.mvcc;
  *
  * @param kv the pair, perhaps a tombstone
  */
-public record SizedPair(MvccKeyValue kv, int valueBytes) {}
+public record SizedPair(MvccKeyValue kv, int valueBytes) {
+  /** {@code kv}, which has its value. */
+  public static SizedPair of(MvccKeyValue kv) {
+    return new SizedPair(kv, kv.value().size());
+  }
+}

@@ -248,6 +248,30 @@ public final class StoreView {
     }
 
     /**
+     * Moves to the next live row and returns its pair; null at the end of the range. A value on disk
+     * may be left there, as in {@link DiskView.KeyCursor#sized}.
+     */
+    @Nullable SizedPair nextSized() {
+      while (true) {
+        passRow();
+        RevisionRow memory = memory();
+        if (memory == null && !onDisk) {
+          return null;
+        }
+        boolean inMemory = memory != null && isFirst(memory);
+        if (!inMemory && keys.main() <= revision && !keys.isTombstone()) {
+          SizedPair pair = keys.sized();
+          onDisk = keys.next();
+          return pair;
+        }
+        RevisionRow found = memory != null && inMemory ? takeMemory(memory) : takeDisk(true);
+        if (found != null) {
+          return SizedPair.of(found.kv());
+        }
+      }
+    }
+
+    /**
      * Passes one key, and returns its newest row; null at the end of the range. That row may be a
      * tombstone or lie above the revision, and may lack its value. For callers that bound their
      * work, which {@link #next} does not among deleted keys.

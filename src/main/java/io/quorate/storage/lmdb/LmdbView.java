@@ -6,6 +6,7 @@ import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RowSize;
+import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import java.nio.ByteBuffer;
@@ -266,6 +267,24 @@ final class LmdbView implements DiskView {
         prefetch.read(whole, nanoTime.getAsLong() - begin);
       }
       return whole;
+    }
+
+    /** The length of a row is in its leaf, so the pages of a large value are not touched. */
+    @Override
+    public SizedPair sized() {
+      if (RowCodec.isComplete(cursor.val())) {
+        return KeyCursor.super.sized();
+      }
+      RevisionRow row = row(false);
+      long begin = nanoTime.getAsLong();
+      ByteBuffer stored = generation.revs().get(txn, keys.ofRevision(row.revision()));
+      int valueBytes = stored == null ? -1 : RowCodec.valueBytes(row, stored.remaining());
+      if (!descending) {
+        prefetch.read(row, nanoTime.getAsLong() - begin);
+      }
+      return valueBytes > RowCodec.VALUE_INLINE_BYTES_MAX
+          ? new SizedPair(row.kv(), valueBytes)
+          : KeyCursor.super.sized();
     }
 
     @Override

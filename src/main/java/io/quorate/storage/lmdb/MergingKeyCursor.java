@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.SizedPair;
 
 /** Merges two cursors, which have no key in common, in their order. */
 final class MergingKeyCursor implements KeyCursor {
@@ -68,6 +69,11 @@ final class MergingKeyCursor implements KeyCursor {
   @Override
   public RevisionRow row(boolean withValue) {
     return current.row(withValue);
+  }
+
+  @Override
+  public SizedPair sized() {
+    return current.sized();
   }
 
   @Override

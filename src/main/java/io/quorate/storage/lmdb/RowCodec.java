@@ -75,6 +75,22 @@ final class RowCodec {
     return 1 + revisions + varLongBytes(kv.version()) + lease + lengths + Integer.BYTES;
   }
 
+  /**
+   * The size of the value that makes {@code row} take {@code rowBytes} in {@code revs}; -1 if there
+   * is none.
+   */
+  static int valueBytes(RevisionRow row, int rowBytes) {
+    MvccKeyValue kv = row.kv();
+    Revision previous = row.storedPrevious();
+    int head = 1 + varLongBytes(kv.modRevision()) + varLongBytes(row.sub());
+    head += varLongBytes(kv.createRevision()) + varLongBytes(kv.version());
+    head += varLongBytes(previous.main()) + varLongBytes(previous.sub());
+    head += (kv.lease() == 0 ? 0 : Long.BYTES) + varLongBytes(kv.key().size()) + kv.key().size();
+    int rest = rowBytes - head - Integer.BYTES;
+    int valueBytes = rest - varLongBytes(rest - varLongBytes(rest));
+    return valueBytes >= 0 && valueBytes + varLongBytes(valueBytes) == rest ? valueBytes : -1;
+  }
+
   private static int varLongBytes(long value) {
     return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
   }

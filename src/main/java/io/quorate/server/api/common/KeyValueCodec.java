@@ -16,6 +16,11 @@ public final class KeyValueCodec {
     return delimitedSize(field, bodySize(kv));
   }
 
+  /** The size of {@code kv} as a field of a message, if its value had {@code valueBytes}. */
+  public static int size(int field, MvccKeyValue kv, int valueBytes) {
+    return delimitedSize(field, bodySize(kv, valueBytes));
+  }
+
   /** Writes a pair as a field of a message: the same bytes that protobuf writes. */
   public static void write(CodedOutputStream out, int field, MvccKeyValue kv) throws IOException {
     out.writeTag(field, DELIMITED);
@@ -36,11 +41,15 @@ public final class KeyValueCodec {
   }
 
   private static int bodySize(MvccKeyValue kv) {
+    return bodySize(kv, kv.value().size());
+  }
+
+  private static int bodySize(MvccKeyValue kv, int valueBytes) {
     return size(1, kv.key())
         + ResponseHeaderCodec.size(2, kv.createRevision())
         + ResponseHeaderCodec.size(3, kv.modRevision())
         + ResponseHeaderCodec.size(4, kv.version())
-        + size(5, kv.value())
+        + (valueBytes == 0 ? 0 : delimitedSize(5, valueBytes))
         + ResponseHeaderCodec.size(6, kv.lease());
   }
 

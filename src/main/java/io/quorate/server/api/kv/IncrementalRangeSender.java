@@ -122,11 +122,6 @@ final class IncrementalRangeSender {
         out.onWritable(0, () -> executor.execute(this::step));
         return;
       }
-      Check.that(
-          sentPairsBytes == size.pairsBytes(),
-          "pairs of %d bytes, but the first pass counted %d",
-          sentPairsBytes,
-          size.pairsBytes());
       onSourceDone.run();
       out.offer(FramedMessage.raw(layout.end(size)));
       out.close();
@@ -145,6 +140,14 @@ final class IncrementalRangeSender {
     source.visit(last, sentPairs, batch);
     Check.that(
         !batch.pairs.isEmpty(), "%d pairs, but the first pass counted %d", sentPairs, size.pairs());
+    // The length of the message is already sent. No part may complete it with other pairs.
+    long total = sentPairsBytes + batch.bytes;
+    boolean isLast = sentPairs + batch.pairs.size() == size.pairs();
+    Check.that(
+        isLast ? total == size.pairsBytes() : total < size.pairsBytes(),
+        "pairs of %d bytes, but the first pass counted %d",
+        total,
+        size.pairsBytes());
     byte[] bytes = layout.pairs(batch.pairs, batch.bytes);
     int end = pairBytesSent + size.partBytes();
     if (batch.pairs.size() == 1 && end < bytes.length) {
@@ -174,7 +177,8 @@ final class IncrementalRangeSender {
       }
       pairs.add(kv);
       bytes += more;
-      return bytes < size.partBytes() && sentPairs + pairs.size() < size.pairs();
+      // A pair that does not fit is read again for the next part, and it may resemble this one.
+      return bytes + more <= size.partBytes() && sentPairs + pairs.size() < size.pairs();
     }
   }
 }

@@ -6,6 +6,7 @@ import com.google.protobuf.CodedOutputStream;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.SizedPair;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.MemberFacts;
 import io.quorate.platform.heap.HeapClaim;
@@ -185,6 +186,11 @@ final class KvResponses {
   /** The size of a pair in a response, in bytes. */
   static int pairSize(MvccKeyValue kv) {
     return KeyValueCodec.size(RANGE_KVS, kv);
+  }
+
+  /** The same for a pair that may lack its value. */
+  static int pairSize(SizedPair pair) {
+    return KeyValueCodec.size(RANGE_KVS, pair.kv(), pair.valueBytes());
   }
 
   private static int endSize(boolean more, long count) {

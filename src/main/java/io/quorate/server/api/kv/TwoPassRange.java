@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.ResponseStream;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A range over many keys, sorted by key in either direction. The first pass computes the size of
  * the response and collects the pairs of a small one, which is then sent as a whole. A large
- * response is never held on the heap: a second pass reads its pairs again, at the same revision,
- * while they are sent.
+ * response is never held on the heap: the first pass goes on with the sizes of the values alone,
+ * and a second pass reads and verifies the pairs, at the same revision, while they are sent.
  *
  * <p>Both passes change to a new view of the store at intervals, since an open view pins pages.
  * From the first change on, a hold keeps compaction from removing rows of the revision.
@@ -36,6 +37,9 @@ final class TwoPassRange<T extends Message> {
   private static final int SLICE_PAIRS_MAX = 20_000;
 
   private static final long SLICE_BYTES_MAX = 16L << 20;
+
+  /** Such small values are stored with their keys, so the first pass saves nothing on them. */
+  private static final int SMALL_PAIR_BYTES_MAX = 512;
 
   /** How far the first pass has come. */
   private record Progress(@Nullable Bytes last, long pairs, long pairsBytes, long unvisited) {
@@ -162,7 +166,7 @@ final class TwoPassRange<T extends Message> {
     long wanted = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     boolean counts = count == PageCounts.UNKNOWN;
     RangeReader.ScanEnd end =
-        RangeReader.scan(view, rest(last), readRevision, wanted - pairs, counts, this::visit);
+        RangeReader.scan(view, rest(last), readRevision, wanted - pairs, counts, new Sizer());
     unvisited += end.unvisited();
     sliceStart = new Progress(last, pairs, pairsBytes, unvisited);
     if ((end.interrupted() || collected == null) && hold == null && !holdCompaction()) {
@@ -181,8 +185,25 @@ final class TwoPassRange<T extends Message> {
     return true;
   }
 
-  private boolean visit(MvccKeyValue kv) {
-    int bytes = KvResponses.pairSize(kv);
+  /** Takes the pairs of the first pass. */
+  private final class Sizer implements RangeReader.Visitor {
+    @Override
+    public boolean visit(MvccKeyValue kv) {
+      return add(kv, KvResponses.pairSize(kv));
+    }
+
+    @Override
+    public boolean needsOnlySize() {
+      return collected == null && pairBytesMax > SMALL_PAIR_BYTES_MAX;
+    }
+
+    @Override
+    public boolean visitSized(SizedPair pair) {
+      return add(pair.kv(), KvResponses.pairSize(pair));
+    }
+  }
+
+  private boolean add(MvccKeyValue kv, int bytes) {
     last = kv.key();
     pairs++;
     pairsBytes += bytes;

@@ -24,6 +24,7 @@ class IncrementalRangeSenderTest {
   private FakeResponseStream out = new FakeResponseStream();
   private final Queue<Runnable> steps = new ArrayDeque<>();
   private int reads;
+  private int pairsRead;
   private int sourceDone;
 
   private static List<MvccKeyValue> pairs(SeededRandom random, int count, int valueBytesMax) {
@@ -71,8 +72,11 @@ class IncrementalRangeSenderTest {
   private void show(List<MvccKeyValue> kvs, Bytes last, RangeReader.Visitor visitor) {
     reads++;
     for (MvccKeyValue kv : kvs) {
-      if ((last == null || kv.key().compareTo(last) > 0) && !visitor.visit(kv)) {
-        return;
+      if (last == null || kv.key().compareTo(last) > 0) {
+        pairsRead++;
+        if (!visitor.visit(kv)) {
+          return;
+        }
       }
     }
   }
@@ -118,6 +122,37 @@ class IncrementalRangeSenderTest {
     assertThat(size.pairBytesMax()).isGreaterThan(1 << 20);
     assertThat(out.queuedBytes()).isLessThan(IncrementalRangeSender.LARGE_PART_BYTES + 100L);
     assertThat(size.heldBytes()).isEqualTo(3L * IncrementalRangeSender.LARGE_PART_BYTES);
+  }
+
+  @Test
+  void readsPairsOfEqualSizeOnce() {
+    List<MvccKeyValue> kvs = new ArrayList<>();
+    for (int i = 10; i < 90; i++) {
+      kvs.add(new MvccKeyValue(Bytes.utf8("k" + i), 1, 1, 1, Bytes.wrap(new byte[10_000]), 0));
+    }
+    send(kvs, false, kvs.size());
+    assertThat(pairsRead).isEqualTo(kvs.size());
+  }
+
+  @Test
+  void aWrongSizeNeverCompletesAMessage() {
+    List<MvccKeyValue> kvs = pairs(new SeededRandom(6), 40, 10_000);
+    long bytes = kvs.stream().mapToLong(KvResponses::pairSize).sum();
+    for (long wrongBytes : new long[] {bytes - 100_000, bytes - 2, bytes + 2}) {
+      out = new FakeResponseStream();
+      var wrong = new IncrementalRangeSender.Size(9, 40, wrongBytes, 10_100, false, 40);
+      IncrementalRangeSender.send(
+          out,
+          responses.rangeLayout().begin(wrong),
+          responses.rangeLayout(),
+          wrong,
+          (last, passed, visitor) -> show(kvs, last, visitor),
+          steps::add,
+          () -> {});
+      assertThatThrownBy(this::runSteps).hasMessageContaining("first pass counted " + wrongBytes);
+      assertThat(out.messages()).isEmpty();
+      assertThat(out.status()).startsWith("internal");
+    }
   }
 
   @Test

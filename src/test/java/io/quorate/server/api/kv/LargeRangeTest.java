@@ -164,6 +164,7 @@ class LargeRangeTest {
 
   @Test
   void aLargeRangeEqualsItsPages() throws Exception {
+    node.maintenance().checkpoint().toCompletableFuture().join();
     RangeResponse whole = range(all());
     assertThat(whole.getCount()).isEqualTo(KEYS);
     assertThat(whole.getMore()).isFalse();
