@@ -1,15 +1,19 @@
 package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Heap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A consistent view of the store: the memtables over the rows on disk. It reads at any revision
  * from {@link #compacted()} on. The row of a key at revision R is the newest one not above R; the
- * view finds it from the key's newest row, along the links to superseded ones.
+ * view finds it from the key's newest row, along the links to superseded ones. A long walk also
+ * searches the rows by revision for a {@link Shortcuts shortcut}.
  *
  * <p>One thread at a time uses it. The caller closes the view of the disk that it has opened.
  */
@@ -22,6 +26,7 @@ public final class StoreView {
   private final Runnable monitor;
   private int passedRows;
   private @Nullable CompactedDeletions deletions;
+  private @Nullable Shortcuts shortcuts;
 
   /** Joins {@code memtables} with a view of the disk that was opened in the same epoch. */
   public StoreView(MemtableView memtables, DiskView disk) {
@@ -118,14 +123,22 @@ public final class StoreView {
   private RevisionRow skipLaterRows(RevisionRow newest, long revision) {
     Revision reached = null;
     Revision next = newest.previous();
+    long links = 0;
     while (next != null && next.main() > revision && (reached == null || next.isBefore(reached))) {
       passRow();
-      reached = next;
+      reached = shortcutsTo(revision).furthest(newest.key(), next, ++links);
       RevisionRow inMemory = memtables.at(reached);
       next = inMemory != null ? inMemory.previous() : disk.previousOf(reached);
     }
     RevisionRow row = reached == null ? null : at(reached);
     return row != null && row.key().equals(newest.key()) ? row : newest;
+  }
+
+  private Shortcuts shortcutsTo(long revision) {
+    if (shortcuts == null || shortcuts.target != revision) {
+      shortcuts = new Shortcuts(revision);
+    }
+    return shortcuts;
   }
 
   private static @Nullable RevisionRow live(@Nullable RevisionRow row) {
@@ -165,12 +178,18 @@ public final class StoreView {
    * false. They may lack their values if {@code withValues} is false.
    */
   public void forEachRow(Revision from, boolean withValues, Predicate<RevisionRow> visitor) {
+    forEachRow(from, rows -> rows.next() ? rows.row(withValues) : null, visitor);
+  }
+
+  private void forEachRow(
+      Revision from,
+      Function<DiskView.RevisionCursor, @Nullable RevisionRow> nextRow,
+      Predicate<RevisionRow> visitor) {
     Revision inMemory = memtables.first();
     if (inMemory == null || from.isBefore(inMemory)) {
       try (DiskView.RevisionCursor rows = disk.revisions(from)) {
-        while (rows.next()) {
+        for (RevisionRow row = nextRow.apply(rows); row != null; row = nextRow.apply(rows)) {
           passRow();
-          RevisionRow row = rows.row(withValues);
           if (inMemory != null && !row.revision().isBefore(inMemory)) {
             break;
           }
@@ -196,6 +215,107 @@ public final class StoreView {
 
   DiskView disk() {
     return disk;
+  }
+
+  /**
+   * Shortens the walks to one old revision, the target. A walk may continue at any row of its key
+   * above the target, and two searches of the rows by revision look for an early one:
+   *
+   * <ul>
+   *   <li>A scan from the target on notes the first row of each key. It soon meets the keys that
+   *       are written all the time, and all keys of a range share it.
+   *   <li>A bisection finds the beginning of a later burst of writes to one key.
+   * </ul>
+   *
+   * <p>Both read rows in proportion to the links that were followed, so a search in vain costs
+   * about as much as the walk. Like the links, the results are only hints.
+   */
+  private final class Shortcuts {
+    /** How many links pay for one step of the scan, and for the first bisection of a walk. */
+    private static final int STEP_LINKS = 256;
+
+    private static final int STEP_ROWS = STEP_LINKS / 4;
+
+    /** How many links pay for one row at each point that a bisection probes. */
+    private static final int LINKS_PER_PROBED_ROW = 64;
+
+    /** The scan ends when its keys take this much of the heap. */
+    private static final long HEAP_BYTES_MAX = 512 << 10;
+
+    private static final int ENTRY_BYTES = 96;
+
+    final long target;
+    private final HashMap<Bytes, Revision> first = new HashMap<>();
+    private Revision scanFrom;
+    private long heapBytes;
+    private long allLinks;
+
+    Shortcuts(long target) {
+      this.target = target;
+      this.scanFrom = Revision.firstOf(target + 1);
+    }
+
+    /**
+     * The earliest known row of {@code key} above the target, for a walk that has followed {@code
+     * links} links to {@code reached}.
+     */
+    Revision furthest(Bytes key, Revision reached, long links) {
+      boolean scans = ++allLinks % STEP_LINKS == 0 && heapBytes < HEAP_BYTES_MAX;
+      if (scans) {
+        forEachHead(scanFrom, STEP_ROWS, this::note);
+      }
+      Revision found = scans || links == 1 ? first.get(key) : null;
+      if (found == null && links >= STEP_LINKS && Long.bitCount(links) == 1) {
+        found = bisect(key, reached, links / LINKS_PER_PROBED_ROW);
+      }
+      return found != null && found.main() > target && found.isBefore(reached) ? found : reached;
+    }
+
+    private boolean note(RevisionRow row) {
+      scanFrom = row.revision().next();
+      if (first.putIfAbsent(row.key(), row.revision()) == null) {
+        heapBytes += Heap.sizeOf(row.key()) + ENTRY_BYTES;
+      }
+      return heapBytes < HEAP_BYTES_MAX;
+    }
+
+    /** Assumes that the writes begin later if a probe of {@code rows} rows misses the key. */
+    private Revision bisect(Bytes key, Revision reached, long rows) {
+      Revision[] earliest = {reached};
+      long low = target;
+      long high = reached.main();
+      while (high - low > rows) {
+        long middle = low + (high - low) / 2;
+        Revision before = earliest[0];
+        forEachHead(
+            Revision.firstOf(middle),
+            rows,
+            row -> {
+              boolean isOfKey = row.key().equals(key);
+              if (isOfKey && row.revision().isBefore(before)) {
+                earliest[0] = row.revision();
+              }
+              return !isOfKey;
+            });
+        if (earliest[0].isBefore(before)) {
+          high = middle;
+        } else {
+          low = middle;
+        }
+      }
+      return earliest[0];
+    }
+
+    private void forEachHead(Revision from, long rowsMax, Predicate<RevisionRow> visitor) {
+      long[] left = {rowsMax};
+      forEachRow(
+          from,
+          rows -> {
+            DiskView.RowHead head = rows.nextHead();
+            return head == null ? null : head.row();
+          },
+          row -> visitor.test(row) && --left[0] > 0);
+    }
   }
 
   /** A scan over the live rows as of one revision, in the order of their keys. Must be closed. */
@@ -248,8 +368,8 @@ public final class StoreView {
     }
 
     /**
-     * Moves to the next live row and returns its pair; null at the end of the range. A value on disk
-     * may be left there, as in {@link DiskView.KeyCursor#sized}.
+     * Moves to the next live row and returns its pair; null at the end of the range. A value on
+     * disk may be left there, as in {@link DiskView.KeyCursor#sized}.
      */
     @Nullable SizedPair nextSized() {
       while (true) {
