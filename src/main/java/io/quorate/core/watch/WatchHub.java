@@ -50,6 +50,9 @@ public final class WatchHub {
   public static final String NO_ROOM =
       EtcdError.REQUEST_TOO_MANY_REQUESTS.text() + ": no memory for another watch";
 
+  /** With a single read at a time, the store would be idle while each slice is delivered. */
+  private static final int READS_MAX = 2;
+
   private static final int JITTER_SHARE = 10;
 
   /** 146 years. With its jitter and the uptime, a longer interval could overflow. */
@@ -72,9 +75,10 @@ public final class WatchHub {
   private final TreeMap<Long, Runnable> retained = new TreeMap<>();
   private long revision;
   private long compactRevision;
-  private @Nullable HistoryRead reading;
-  // The revision that the last read has found too large; 0 for none.
-  private long tooLarge;
+  // The reads in flight by their first revision.
+  private final Map<Long, HistoryRead> reading = new TreeMap<>();
+  // The revisions that the last reads have found too large.
+  private final TreeSet<Long> tooLarge = new TreeSet<>();
   // Reads alternate between the watches that are nearest to the newest revision and a sweep from
   // the oldest one on, so that neither group waits for all of the other.
   private boolean sweep;
@@ -351,36 +355,40 @@ public final class WatchHub {
   }
 
   /**
-   * The next read of history; null when none is needed, or one is in flight. The owner answers each
-   * with {@link #onHistory} or {@link #onHistoryFailed}.
+   * The next read of history; null when none is needed, or enough are in flight. The owner answers
+   * each with {@link #onHistory} or {@link #onHistoryFailed}.
    */
   public @Nullable HistoryRead nextRead() {
-    if (reading != null) {
+    if (reading.size() == READS_MAX) {
       return null;
     }
     releaseRetained();
     cancelCompacted();
-    long large = tooLarge;
-    tooLarge = 0;
-    if (states.unsynced().containsKey(large)) {
-      reading = catchUp.locate(large);
-      return reading;
+    for (Long large = tooLarge.pollFirst(); large != null; large = tooLarge.pollFirst()) {
+      if (states.unsynced().containsKey(large)) {
+        return begin(catchUp.locate(large));
+      }
     }
     Long position = firstToRead(sweep ? behind(sweepRevision) : behind(0).descendingSet());
     if (position == null && sweep) {
       position = firstToRead(behind(0));
     }
-    if (position != null) {
-      sweep = !sweep;
-      reading =
-          new HistoryRead.Events(
-              position,
-              recent.from(),
-              limits.historyBytesMax(),
-              limits.revisionBytesMax(),
-              catchUp.previousRanges());
+    if (position == null) {
+      return null;
     }
-    return reading;
+    sweep = !sweep;
+    return begin(
+        new HistoryRead.Events(
+            position,
+            recent.from(),
+            limits.historyBytesMax(),
+            limits.revisionBytesMax(),
+            catchUp.previousRanges()));
+  }
+
+  private HistoryRead begin(HistoryRead read) {
+    reading.put(read.fromRevision(), read);
+    return read;
   }
 
   /** The next revisions of the unsynced watches, from {@code from} up to the recent events. */
@@ -394,7 +402,9 @@ public final class WatchHub {
     Long position = positions.isEmpty() ? null : positions.first();
     while (position != null) {
       states.moveFullToVictims(position);
-      if (positions.contains(position) && !kept.serveAllAt(position)) {
+      if (positions.contains(position)
+          && !reading.containsKey(position)
+          && !kept.serveAllAt(position)) {
         break;
       }
       position = positions.higher(position);
@@ -402,10 +412,9 @@ public final class WatchHub {
     return position;
   }
 
-  /** The result of the read in flight. */
+  /** The result of a read in flight. */
   public void onHistory(HistoryRead read, HistorySlice slice) {
-    Check.that(read.equals(reading), "%s is not in flight", read);
-    reading = null;
+    Check.that(reading.remove(read.fromRevision(), read), "%s is not in flight", read);
     long from = read.fromRevision();
     if (slice instanceof HistorySlice.Compacted compacted) {
       Check.that(compacted.compactRevision() > from, "%s for revision %d", compacted, from);
@@ -428,17 +437,15 @@ public final class WatchHub {
       sweepRevision = from + 1;
       catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);
     } else {
-      tooLarge = from;
+      tooLarge.add(from);
     }
   }
 
   /**
-   * The read in flight failed for a reason that may be temporary; {@link #nextRead} returns it
-   * again.
+   * A read in flight failed for a reason that may be temporary; {@link #nextRead} returns it again.
    */
   public void onHistoryFailed(HistoryRead read) {
-    Check.that(read.equals(reading), "%s is not in flight", read);
-    reading = null;
+    Check.that(reading.remove(read.fromRevision(), read), "%s is not in flight", read);
   }
 
   /** As in etcd and in history, events at the compact revision have no previous pair. */

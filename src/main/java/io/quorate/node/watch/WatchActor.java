@@ -275,14 +275,19 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
       catchingUp = true;
       getContext().getSelf().tell(Wake.CATCH_UP);
     }
-    HistoryRead read = readPaused ? null : hub.nextRead();
-    if (read != null) {
-      getContext()
-          .pipeToSelf(
-              history.read(read),
-              (slice, failure) -> new ReadDone(read, failure == null ? slice : null, failure));
+    for (HistoryRead read = readPaused ? null : hub.nextRead();
+        read != null;
+        read = hub.nextRead()) {
+      start(read);
     }
     return this;
+  }
+
+  private void start(HistoryRead read) {
+    getContext()
+        .pipeToSelf(
+            history.read(read),
+            (slice, failure) -> new ReadDone(read, failure == null ? slice : null, failure));
   }
 
   private Behavior<Command> scheduleTick() {

@@ -69,6 +69,20 @@ class CatchUpTest {
   }
 
   @Test
+  void readsForTwoPositionsAtOnce() {
+    hub.open(1, new RecordingWatchSink(), 0);
+    for (long start : new long[] {1, 50, 100}) {
+      hub.create(1, WatchRequest.of(KeyRange.single(Bytes.utf8("a")), start));
+    }
+    HistoryRead nearest = hub.nextRead();
+    assertThat(nearest.fromRevision()).isEqualTo(100);
+    assertThat(hub.nextRead().fromRevision()).isEqualTo(1);
+    assertThat(hub.nextRead()).isNull();
+    hub.onHistory(nearest, history.read(nearest));
+    assertThat(hub.nextRead().fromRevision()).isGreaterThan(100);
+  }
+
+  @Test
   void readsOnlyThePreviousPairsThatAWatchWants() {
     resume(1, watch(1, "a", 1, false), Long.MAX_VALUE);
     assertThat(history.previousRead).isZero();

@@ -53,7 +53,7 @@ class WatchHubModelTest {
     final Map<Long, RecordingWatchSink> outs = new LinkedHashMap<>();
     final List<Model> models = new ArrayList<>();
     final Map<Long, Map<Long, Model>> live = new LinkedHashMap<>();
-    HistoryRead reading;
+    final List<HistoryRead> reading = new ArrayList<>();
     int replayed;
     int slow;
     int compactions;
@@ -175,15 +175,13 @@ class WatchHubModelTest {
     private void read() {
       HistoryRead read = hub.nextRead();
       if (read != null) {
-        assertThat(reading).isNull();
-        reading = read;
+        reading.add(read);
       }
     }
 
     private void answer() {
-      if (reading != null) {
-        HistoryRead read = reading;
-        reading = null;
+      if (!reading.isEmpty()) {
+        HistoryRead read = reading.remove(random.nextInt(reading.size()));
         if (random.nextInt(10) == 0) {
           hub.onHistoryFailed(read);
         } else {
@@ -272,9 +270,7 @@ class WatchHubModelTest {
 
     void finish() {
       answer();
-      if (reading != null) {
-        hub.onHistoryFailed(reading);
-      }
+      reading.forEach(hub::onHistoryFailed);
       for (Map.Entry<Long, RecordingWatchSink> entry : outs.entrySet()) {
         entry.getValue().makeRoom(Long.MAX_VALUE, hub, entry.getKey());
       }
