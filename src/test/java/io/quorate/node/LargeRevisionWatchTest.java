@@ -30,7 +30,9 @@ class LargeRevisionWatchTest extends SimulatedCluster {
       put(node, "k" + i, "v".repeat(VALUE_BYTES));
     }
     Sink sink = new Sink();
-    WatchRequest request = WatchRequest.of(KeyRange.single(Bytes.utf8("k0")), 0);
+    // Only the previous pairs make the deletion too large for memory.
+    var withPrevious = new WatchRequest.Options(false, false, true, false, false);
+    WatchRequest request = new WatchRequest(0, KeyRange.prefix(Bytes.utf8("k")), 0, withPrevious);
     node.watches().tell(new WatchActor.Open(STREAM, sink));
     node.watches().tell(new WatchActor.Create(STREAM, request));
     await(() -> sink.deliveries.size() == 1);
