@@ -190,6 +190,7 @@ public final class Node implements MemberFacts {
         parts.reader,
         parts.holds,
         parts.threads.readerPool(),
+        parts.keyReads.of(this),
         parts.metrics,
         () -> {});
   }
@@ -197,7 +198,13 @@ public final class Node implements MemberFacts {
   /** The same for the reads of {@code client}, which take turns with those of others. */
   public ReadAccess readAccess(HeapHolder client) {
     return new ReadAccess(
-        parts.requests, parts.reader, parts.holds, clientReads.of(client), parts.metrics, () -> {});
+        parts.requests,
+        parts.reader,
+        parts.holds,
+        clientReads.of(client),
+        parts.keyReads.of(client),
+        parts.metrics,
+        () -> {});
   }
 
   /** The actor that owns the watches. */

@@ -53,7 +53,9 @@ import io.quorate.node.store.CompactionHold;
 import io.quorate.node.store.CompactionPacer;
 import io.quorate.node.store.HashCache;
 import io.quorate.node.store.InitialStore;
+import io.quorate.node.store.KeyReads;
 import io.quorate.node.store.StoreReader;
+import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.node.undo.UndoHistory;
@@ -100,6 +102,7 @@ final class NodeAssembly {
   final NodeActors actors;
   final MemberThreads threads;
   final StoreReader reader;
+  final KeyReads keyReads;
   final CompactionHold holds;
   final RaftRequests.InFlight inFlight;
   final NodeMetrics metrics;
@@ -150,6 +153,7 @@ final class NodeAssembly {
     // The store can be read, and peers can connect, before the state machine is restored.
     MemtableView none = new KvStore(meta().revision(), meta().compacted(), 0).memtables();
     reader = new StoreReader(clock, disk, none, this::readFailed);
+    keyReads = newKeyReads();
     holds = new CompactionHold(clock::nanoTime, CompactionHold.HOLD_MAX);
     inFlight = newInFlight();
     metrics =
@@ -218,6 +222,15 @@ final class NodeAssembly {
       initial.update(StateMachine.authOn(view));
       return initial;
     }
+  }
+
+  private KeyReads newKeyReads() {
+    return new KeyReads(
+        threads.system().dispatchers().lookup(Dispatchers.shortReaders()),
+        clock,
+        host::majorFaults,
+        () -> state.summary().appliedIndex(),
+        key -> reader.tryRead(view -> view.get(key, view.revision())));
   }
 
   private RaftRequests.InFlight newInFlight() {
@@ -399,6 +412,7 @@ final class NodeAssembly {
         new ApplyActor.Dependencies(
             disk,
             reader,
+            keyReads,
             inFlight.proposals(),
             changes,
             this::publish,

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param store the newest applied state
  * @param holds keeps rows that a read in several steps still needs
  * @param readerPool a bounded pool for long reads, which may block
+ * @param keyReads runs the read of one key, on the calling thread unless it may wait for the disk
  * @param metrics counts reads
  * @param permission refuses a read that its client may not do
  */
@@ -23,17 +24,19 @@ public record ReadAccess(
     StoreReader store,
     CompactionHold holds,
     Executor readerPool,
+    Executor keyReads,
     NodeMetrics metrics,
     Runnable permission) {
   /** The same for one request, each view of which is subject to {@code permission}. */
   public ReadAccess subjectTo(Runnable permission) {
-    return new ReadAccess(requests, store, holds, readerPool, metrics, permission);
+    return new ReadAccess(requests, store, holds, readerPool, keyReads, metrics, permission);
   }
 
-  /** The same with a pool that runs its tasks through {@code guard}. */
+  /** The same with pools that run their tasks through {@code guard}. */
   public ReadAccess guardedBy(Executor guard) {
     Executor pool = task -> readerPool.execute(() -> guard.execute(task));
-    return new ReadAccess(requests, store, holds, pool, metrics, permission);
+    Executor keys = task -> keyReads.execute(() -> guard.execute(task));
+    return new ReadAccess(requests, store, holds, pool, keys, metrics, permission);
   }
 
   /** {@link StoreReader#readRestartable} with the permission checked in the view. */

@@ -16,6 +16,7 @@ import io.quorate.node.config.NodeLimits;
 import io.quorate.node.request.PendingProposals;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.EntryApplier;
+import io.quorate.node.store.KeyReads;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
@@ -122,6 +123,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
    *
    * @param disk the store
    * @param reader makes batches visible to reads
+   * @param keyReads reads the keys of entries in advance
    * @param proposals the pending proposals
    * @param listener hears what each entry changed
    * @param onPublished takes the summary of each batch
@@ -131,6 +133,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   public record Dependencies(
       LmdbStore disk,
       StoreReader reader,
+      KeyReads keyReads,
       PendingProposals proposals,
       ChangeListener listener,
       Consumer<StateSummary> onPublished,
@@ -249,6 +252,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     Check.that(installing == null, "entry %d was committed while a snapshot is installed", first);
     Check.that(first == last + 1, "committed entry %d follows %d", first, last);
     waiting.addAll(committed.entries());
+    dependencies.keyReads().prefetch(committed.entries());
     return signalled ? this : applyWaiting();
   }
 

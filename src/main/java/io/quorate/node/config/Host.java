@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.quorate.net.peer.LinkListener;
 import io.quorate.net.peer.PeerNetwork;
 import io.quorate.net.peer.PeerTransport;
+import io.quorate.platform.os.CurrentProcess;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.time.Clock;
 import java.io.IOException;
@@ -28,6 +29,11 @@ public interface Host {
   /** A random number from 0 to below {@code bound}. */
   default long random(long bound) {
     return ThreadLocalRandom.current().nextLong(bound);
+  }
+
+  /** See {@link CurrentProcess#majorFaults}. */
+  default long majorFaults() {
+    return CurrentProcess.majorFaults();
   }
 
   /** The sizes of batches and buffers. */

@@ -129,7 +129,7 @@ public final class RaftActor {
     this.source =
         new AsyncLogSource(
             JournalRegistry.get(Adapter.toClassic(context.getSystem()))::reader,
-            pool,
+            context.getSystem().dispatchers().lookup(Dispatchers.shortReaders()),
             () -> self.tell(RaftCommand.Signal.ENTRIES_FETCHED),
             dependencies.owner()::onFailure);
     timers.startTimerWithFixedDelay(RaftCommand.Signal.TICK, settings.tick());

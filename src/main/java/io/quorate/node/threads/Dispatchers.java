@@ -22,9 +22,14 @@ public final class Dispatchers {
     return DispatcherSelector.fromConfig("quorate.node.checkpoint-dispatcher");
   }
 
-  /** A bounded pool for long reads of the store and of the journal. */
+  /** A bounded pool for long reads of the store. */
   public static DispatcherSelector readers() {
     return DispatcherSelector.fromConfig(READERS_PATH);
+  }
+
+  /** A pool for short reads that wait for the disk, which they must not do behind long ones. */
+  public static DispatcherSelector shortReaders() {
+    return DispatcherSelector.fromConfig("quorate.node.short-reader-dispatcher");
   }
 
   /** The one thread that writes the undo history. */

@@ -12,6 +12,9 @@ public final class CurrentProcess {
   /** The limit that the JVM sets on macOS. Windows has none. */
   private static final int DESCRIPTORS_ASSUMED = 10_240;
 
+  /** The index in {@code stat}, after the name of the program, which may contain spaces. */
+  private static final int MAJOR_FAULTS = 9;
+
   private static final Path SELF = Path.of("/proc/self");
 
   private CurrentProcess() {}
@@ -26,6 +29,13 @@ public final class CurrentProcess {
   public static String[] commandLine() {
     String line = read("cmdline");
     return line.isEmpty() ? new String[0] : line.split("\0");
+  }
+
+  /** How often it has waited for the disk to read a mapped page; 0 if that is unknown. */
+  public static long majorFaults() {
+    String stat = read("stat");
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 1).trim().split(" ", -1);
+    return fields.length > MAJOR_FAULTS ? Long.parseLong(fields[MAJOR_FAULTS]) : 0;
   }
 
   /** Sets the name by which tools such as pgrep and ss know this process, if possible. */

@@ -34,6 +34,7 @@ public final class SimPekko {
                   quorate.node.checkpoint-dispatcher = ${sim}
                   quorate.node.reader-dispatcher = ${sim}
                   quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size = 4
+                  quorate.node.short-reader-dispatcher = ${sim}
                   quorate.node.undo-writer-dispatcher = ${sim}
                   quorate.node.undo-reader-dispatcher = ${sim}
                   quorate.journal.replay-thread = ${sim}

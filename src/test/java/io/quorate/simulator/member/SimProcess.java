@@ -126,6 +126,12 @@ public final class SimProcess implements Host, Clock {
     return unixMillis.getAsLong();
   }
 
+  /** The store counts as cold for about a third of the time. */
+  @Override
+  public long majorFaults() {
+    return nanoTime() / (15 * VirtualTime.SECONDS);
+  }
+
   @Override
   public long threadCpuNanos() {
     return 0;

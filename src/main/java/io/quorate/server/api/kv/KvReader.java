@@ -91,7 +91,7 @@ final class KvReader {
 
   private void read(boolean serializable, boolean inPlace, KvReply<?> reply, Read read) {
     Runnable task = () -> execute(reply, read);
-    Runnable run = inPlace ? task : () -> access.readerPool().execute(task);
+    Runnable run = () -> (inPlace ? access.keyReads() : access.readerPool()).execute(task);
     if (serializable) {
       reply.enter(Stage.READING);
       run.run();

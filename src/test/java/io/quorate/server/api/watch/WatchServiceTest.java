@@ -46,7 +46,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WatchServiceTest {
   /** No revision of these tests is so large that it is sent from the store. */
-  private static final ReadAccess NO_STORE = new ReadAccess(null, null, null, null, null, null);
+  private static final ReadAccess NO_STORE =
+      new ReadAccess(null, null, null, null, null, null, null);
 
   private static final RequestContext CONTEXT =
       RequestContext.of("/etcdserverpb.Watch/Watch", Map.of());
