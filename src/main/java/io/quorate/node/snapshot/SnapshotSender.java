@@ -53,6 +53,7 @@ public final class SnapshotSender {
   private final BiFunction<Long, Bytes, CompletionStage<Bytes>> askPartial;
   private final Set<Long> sending = ConcurrentHashMap.newKeySet();
   private final Set<Outgoing> transfers = ConcurrentHashMap.newKeySet();
+  private volatile boolean isStopped;
 
   /**
    * @param askPartial sends an offer to a member, and asks how much of an interrupted snapshot it
@@ -116,7 +117,8 @@ public final class SnapshotSender {
 
   /** Ends all transfers, so that the store can close. Waits for the chunks that are being read. */
   public void stop() {
-    transfers.forEach(transfer -> transfer.abort("this member is stopping"));
+    isStopped = true;
+    transfers.forEach(Outgoing::check);
   }
 
   /** A snapshot that is being sent. It reads files, so its methods are for the reader pool. */
@@ -149,7 +151,7 @@ public final class SnapshotSender {
               .mapConcat(ChunkFragments::split)
               .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH));
       Bytes header = new SnapshotCodec.Header(reader.resumed(), message).encode();
-      checkLater();
+      watch();
       return transport
           .transfer(message.to(), header, chunks)
           .whenCompleteAsync((response, failure) -> end(failure == null), threads.readerPool());
@@ -169,14 +171,10 @@ public final class SnapshotSender {
     }
 
     /** A member that is stuck asks for no chunk. */
-    private void checkLater() {
-      Runnable again =
-          () -> {
-            if (check()) {
-              checkLater();
-            }
-          };
-      threads.schedule(CHECK_INTERVAL, () -> threads.readerPool().execute(again));
+    private void watch() {
+      if (check()) {
+        threads.schedule(CHECK_INTERVAL, () -> threads.readerPool().execute(this::watch));
+      }
     }
 
     /** Logs the progress, or aborts the transfer. Returns whether the view is still open. */
@@ -187,7 +185,10 @@ public final class SnapshotSender {
       RaftStatus status = state.status();
       long term = message.term();
       long now = threads.clock().nanoTime();
-      if (status.term() > term || (status.term() == term && status.role() != RoleKind.LEADER)) {
+      if (isStopped) {
+        abort("this member is stopping");
+      } else if (status.term() > term
+          || (status.term() == term && status.role() != RoleKind.LEADER)) {
         abort("this member does not lead term " + term + " any more");
       } else if (now - steppedNanos > STALL_MAX.toNanos()) {
         abort("the member has accepted no data for " + STALL_MAX.toSeconds() + "s");
