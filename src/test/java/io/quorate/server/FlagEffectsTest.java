@@ -77,7 +77,7 @@ class FlagEffectsTest {
             "--max-txn-ops=1",
             "--max-request-bytes=2000",
             "--compaction-batch-limit=1",
-            "--compaction-sleep-interval=100ms",
+            "--compaction-sleep-interval=500ms",
             "--watch-progress-notify-interval=100ms",
             "--max-concurrent-streams=7",
             "--admission-control",
@@ -152,7 +152,7 @@ class FlagEffectsTest {
     }
     long begin = System.nanoTime();
     Stages.get(client.compact(revision, true));
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(300));
+    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(Duration.ofMillis(1500));
     assertThat(get(metricsPort, "/metrics", "x", ""))
         .containsPattern("_db_compaction_pause_duration_milliseconds_count [4-9]\n");
   }
