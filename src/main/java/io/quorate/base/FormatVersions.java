@@ -25,8 +25,14 @@ public final class FormatVersions {
   /** A data directory whose log has times. */
   public static final int DATA_DIR_WITH_TIMES = 4;
 
+  /**
+   * A data directory whose store has values in pieces. Members report that they read it, but only
+   * the store records it, so that a defragmentation restores the way back.
+   */
+  public static final int DATA_DIR_WITH_PIECES = 5;
+
   /** The latest version of the data directory. */
-  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_TIMES;
+  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_PIECES;
 
   /** The metadata of a store. */
   public static final int STORE = 2;
@@ -45,6 +51,9 @@ public final class FormatVersions {
    * Its last byte says whether a transaction is unfinished.
    */
   public static final int STORE_WITH_TIMES = 5;
+
+  /** Encloses the metadata of a store for as long as that has values in pieces. */
+  public static final int STORE_WITH_PIECES = 6;
 
   /** A command in the log. */
   public static final int COMMAND = 1;
@@ -95,10 +104,13 @@ public final class FormatVersions {
   public static final int TAKEOVER = 1;
 
   /**
-   * The first release of Quorate that reads all of these. Data directories and stores in a later
-   * version than the first name it, so that an earlier release can say which one to start.
+   * The first release of Quorate that reads all of these but pieces. Data directories and stores in
+   * a later version than the first name it, so that an earlier release can say which one to start.
    */
   public static final String READER = "0.2.0";
+
+  /** The first release that reads {@link #STORE_WITH_PIECES}. */
+  public static final String PIECES_READER = "0.6.0";
 
   private static final String TOO_NEW_TEXT = ", but this version only knows formats up to ";
 

@@ -71,6 +71,7 @@ import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.ValuePieces;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -287,6 +288,11 @@ final class NodeAssembly {
   void start() throws IOException {
     disk.observeCommits(metrics::committed);
     disk.observeFile(listeners.storeFile());
+    disk.splitValues(
+        () ->
+            cluster.capabilities().areKnownToRead(FormatVersions.DATA_DIR_WITH_PIECES)
+                ? limits.pieces()
+                : ValuePieces.Rule.NEVER);
     JournalRegistry journals = JournalRegistry.get(Adapter.toClassic(threads.system()));
     journals.observeWrites(metrics::walWritten);
     journals.useSpace(diskSpace);

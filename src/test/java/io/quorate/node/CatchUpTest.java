@@ -41,6 +41,7 @@ class CatchUpTest extends SimulatedCluster {
             /* retainedLogBytes= */ 1_000,
             usual.watchBacklogBytes(),
             /* snapshotChunkBytes= */ VALUE.length(),
+            usual.pieces(),
             usual.leaseCheckpointInterval());
     bootstrap(3);
     for (int i = 0; i < KEYS; i++) {

@@ -7,6 +7,7 @@ import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.watch.WatchLimits;
 import io.quorate.node.config.NodeLimits;
 import io.quorate.node.config.NodeSettings;
+import io.quorate.storage.lmdb.ValuePieces;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -194,6 +195,7 @@ public final class SwarmConfig {
         /* retainedLogBytes= */ draw(random, 0, 500, 20_000),
         /* watchBacklogBytes= */ draw(random, 1_000, 1 << 20),
         /* snapshotChunkBytes= */ draw(random, 2_000, 1 << 20),
+        new ValuePieces.Rule(/* wholeBytesMax= */ 4, /* freeBytesMin= */ 0),
         Duration.ofNanos(checkpointNanos()));
   }
 

@@ -69,7 +69,7 @@ public record StoreMeta(
     String reader = version >= FormatVersions.STORE_WITH_USERS ? in.getText() : "";
     if (version < FormatVersions.STORE || version > FormatVersions.STORE_WITH_TIMES) {
       throw new IllegalArgumentException(
-          "store " + FormatVersions.refusal(version, FormatVersions.STORE_WITH_TIMES, reader));
+          "store " + FormatVersions.refusal(version, FormatVersions.STORE_WITH_PIECES, reader));
     }
     return new StoreMeta(
         in.getLong(),

@@ -5,6 +5,7 @@ import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.watch.WatchLimits;
+import io.quorate.storage.lmdb.ValuePieces;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ import java.time.Duration;
  * @param retainedLogBytes the log that is kept before a checkpoint even if no follower lags
  * @param watchBacklogBytes the events that may wait for the actor of the watches
  * @param snapshotChunkBytes the rows in one chunk of a snapshot
+ * @param pieces when the store splits large values, once all members can read them
  * @param leaseCheckpointInterval how often the remaining TTL of a lease is replicated
  */
 public record NodeLimits(
@@ -29,6 +31,7 @@ public record NodeLimits(
     long retainedLogBytes,
     long watchBacklogBytes,
     int snapshotChunkBytes,
+    ValuePieces.Rule pieces,
     Duration leaseCheckpointInterval) {
   /** The limits within this process's share of the heap for replication; see {@link Heap}. */
   public static final NodeLimits DEFAULT =
@@ -42,6 +45,7 @@ public record NodeLimits(
           /* retainedLogBytes= */ 16L << 20,
           /* watchBacklogBytes= */ Heap.queue(16L << 20),
           /* snapshotChunkBytes= */ 256 << 10,
+          ValuePieces.Rule.DEFAULT,
           Duration.ofSeconds(LeaseLimits.CHECKPOINT_SECONDS));
 
   private static RaftConfig.Limits scaled(RaftConfig.Limits full) {

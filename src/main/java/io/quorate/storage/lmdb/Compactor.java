@@ -67,11 +67,8 @@ final class Compactor {
     }
 
     void remove(Txn<ByteBuffer> txn) {
-      LmdbKeys lmdbKeys = new LmdbKeys();
-      for (Revision revision : revisions) {
-        generation.revs().delete(txn, lmdbKeys.ofRevision(revision));
-      }
       LmdbWriter writer = new LmdbWriter(generation);
+      writer.removeRevisions(txn, revisions);
       keys.forEach(row -> writer.removeKey(txn, row));
     }
   }
@@ -84,7 +81,7 @@ final class Compactor {
     Slice slice = new Slice(before);
     long scannedMax = (long) rowsMax * SCANNED_PER_REMOVED_MAX;
     try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
-      DiskView view = new LmdbView(generation, Madvise::willNeed, System::nanoTime, txn);
+      DiskView view = new LmdbView(generation, txn);
       try (DiskView.RevisionCursor rows = view.revisions(before.cursor())) {
         long scannedBytes = 0;
         RowHead head = rows.nextHead();

@@ -93,7 +93,9 @@ public final class DerivedTables {
     tables.forEachBatch(
         compacted(store),
         DerivedTables::isDropped,
-        rows -> tables.write(rows, (txn, row) -> tables.writer.removeRevisions(txn, List.of(row))));
+        rows ->
+            tables.write(
+                rows, (txn, row) -> tables.writer.removeRevisions(txn, List.of(row.revision()))));
   }
 
   private static long compacted(LmdbStore store) {

@@ -35,6 +35,7 @@ import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.EnvInfo;
 import org.lmdbjava.LmdbNativeException;
+import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
@@ -287,6 +288,20 @@ final class LmdbGeneration {
   long fileBytes() {
     EnvInfo info = env.info();
     return (info.lastPageNumber + 1) * (long) pageBytes;
+  }
+
+  /** The size of the pages that no table uses in {@code txn}, in bytes. */
+  long freeBytes(Txn<ByteBuffer> txn) {
+    long bytes = fileBytes();
+    for (Dbi<ByteBuffer> table : List.of(keys, revs, longKeys, systemTables)) {
+      bytes -= bytesOf(table.stat(txn));
+    }
+    return bytes;
+  }
+
+  /** The size of the pages of a table, in bytes. */
+  static long bytesOf(Stat table) {
+    return (table.branchPages + table.leafPages + table.overflowPages) * table.pageSize;
   }
 
   /** Takes a reference, which keeps this generation open; false when it is closed already. */

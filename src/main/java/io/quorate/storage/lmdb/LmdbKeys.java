@@ -19,6 +19,11 @@ final class LmdbKeys {
 
   private static final int KEYSPACE = 0;
 
+  /** The first byte of the keys of {@link ValuePieces}, which follow all system tables. */
+  private static final byte PIECE = Byte.MAX_VALUE;
+
+  private static final int PIECE_KEY_BYTES = 1 + Long.BYTES + 2 * Integer.BYTES;
+
   private final ByteBuffer key = ByteBuffer.allocateDirect(LMDB_BYTES_MAX);
   private final ByteBuffer revision =
       ByteBuffer.allocateDirect(Integer.BYTES + Long.BYTES + Integer.BYTES);
@@ -47,6 +52,23 @@ final class LmdbKeys {
   /** The LMDB key of a row of a system table. */
   ByteBuffer ofTable(SystemTable table, Bytes key) {
     return raw.clear().put((byte) table.code()).put(key.unsafeArray()).flip();
+  }
+
+  /** The LMDB key of the piece at {@code offset} in the value of a revision. */
+  ByteBuffer ofPiece(Revision of, int offset) {
+    return raw.clear().put(PIECE).putLong(of.main()).putInt(of.sub()).putInt(offset).flip();
+  }
+
+  /** Whether an LMDB key of the system tables is that of a piece. */
+  static boolean isOfPiece(ByteBuffer lmdbKey) {
+    return lmdbKey.remaining() == PIECE_KEY_BYTES && lmdbKey.get(lmdbKey.position()) == PIECE;
+  }
+
+  /** Whether it is that of a piece of {@code revision}. */
+  static boolean isOfPiece(ByteBuffer lmdbKey, Revision revision) {
+    return isOfPiece(lmdbKey)
+        && lmdbKey.getLong(lmdbKey.position() + 1) == revision.main()
+        && lmdbKey.getInt(lmdbKey.position() + 1 + Long.BYTES) == revision.sub();
   }
 
   /** The key of a system table's row in its LMDB key. */

@@ -1,5 +1,7 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.storage.lmdb.LmdbGeneration.bytesOf;
+
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Stat;
 
@@ -42,6 +45,7 @@ public final class LmdbStore implements AutoCloseable {
   private volatile KeyCount keyCount = KeyCount.EMPTY;
   private volatile LongConsumer commitObserver = nanos -> {};
   private volatile Consumer<Optional<Path>> fileObserver = file -> {};
+  private volatile Supplier<ValuePieces.Rule> splitting = () -> ValuePieces.Rule.NEVER;
 
   /**
    * Opens the store in {@code dir}, an existing directory, or creates it there. Removes the rows of
@@ -234,10 +238,6 @@ public final class LmdbStore implements AutoCloseable {
     }
   }
 
-  private static long bytesOf(Stat table) {
-    return (table.branchPages + table.leafPages + table.overflowPages) * table.pageSize;
-  }
-
   /** How many views are open. Any thread. */
   public int openViews() {
     return current.openViews();
@@ -258,6 +258,11 @@ public final class LmdbStore implements AutoCloseable {
   public void observeFile(Consumer<Optional<Path>> observer) {
     fileObserver = observer;
     announceFile();
+  }
+
+  /** Sets the rule for large values, which each checkpoint asks for on the writer's thread. */
+  public void splitValues(Supplier<ValuePieces.Rule> rule) {
+    splitting = rule;
   }
 
   private void announceFile() {
@@ -293,7 +298,7 @@ public final class LmdbStore implements AutoCloseable {
     KeyCount count = keyCount.plus(memtable);
     into.write(
         txn -> {
-          writer.putMemtable(txn, memtable);
+          writer.putMemtable(txn, memtable, splitting.get());
           writer.putState(txn, state);
           writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
           writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, count.rowFor(state));
@@ -323,7 +328,7 @@ public final class LmdbStore implements AutoCloseable {
     into.write(
         txn -> {
           members.forEach(member -> writer.putTable(txn, SystemTable.MEMBER, member, null));
-          writer.putMemtable(txn, memtable);
+          writer.putMemtable(txn, memtable, ValuePieces.Rule.NEVER);
           writer.putState(txn, state);
           writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, keyCount.rowFor(state));
           // This store was not installed from a leader's snapshot, even if the one that it is a

@@ -9,6 +9,7 @@ import io.quorate.core.mvcc.RowSize;
 import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.Madvise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ final class LmdbView implements DiskView {
   private final LongSupplier nanoTime;
   private final Txn<ByteBuffer> txn;
   private final LmdbKeys keys = new LmdbKeys();
-  private final RowCodec codec = new RowCodec();
+  private final RowCodec codec;
 
   LmdbView(LmdbGeneration generation) {
     this(generation, Madvise::willNeed, System::nanoTime);
@@ -42,6 +43,10 @@ final class LmdbView implements DiskView {
   }
 
   /** A view of a transaction that belongs to the caller, who must not close the view. */
+  LmdbView(LmdbGeneration generation, Txn<ByteBuffer> txn) {
+    this(generation, Madvise::willNeed, System::nanoTime, txn);
+  }
+
   LmdbView(
       LmdbGeneration generation,
       ReadAhead.Kernel kernel,
@@ -51,6 +56,8 @@ final class LmdbView implements DiskView {
     this.kernel = kernel;
     this.nanoTime = nanoTime;
     this.txn = txn;
+    ValuePieces pieces = new ValuePieces(generation, keys, kernel);
+    this.codec = new RowCodec((revision, bytes) -> pieces.read(txn, revision, bytes));
   }
 
   void renew() {
@@ -186,7 +193,9 @@ final class LmdbView implements DiskView {
       boolean found = cursor.get(keys.ofTable(table, from), GetOp.MDB_SET_RANGE);
       while (found && LmdbKeys.isOf(cursor.key(), table)) {
         Bytes key = LmdbKeys.toTableKey(cursor.key());
-        if (!visitor.test(key, Bytes.copyOf(cursor.val()))) {
+        Bytes value = Bytes.copyOf(cursor.val());
+        boolean isState = table == SystemTable.META && key.equals(MetaRows.STATE);
+        if (!visitor.test(key, isState ? ValuePieces.unmarked(value) : value)) {
           return;
         }
         found = cursor.next();
@@ -277,8 +286,15 @@ final class LmdbView implements DiskView {
       }
       RevisionRow row = row(false);
       long begin = nanoTime.getAsLong();
-      ByteBuffer stored = generation.revs().get(txn, keys.ofRevision(row.revision()));
-      int valueBytes = stored == null ? -1 : RowCodec.valueBytes(row, stored.remaining());
+      ByteBuffer lmdbKey = keys.ofRevision(row.revision());
+      ByteBuffer stored = generation.revs().get(txn, lmdbKey);
+      int valueBytes = -1;
+      if (stored != null) {
+        valueBytes =
+            RowCodec.isInPieces(stored)
+                ? codec.size(lmdbKey, stored).valueBytes()
+                : RowCodec.valueBytes(row, stored.remaining());
+      }
       if (!descending) {
         prefetch.read(row, nanoTime.getAsLong() - begin);
       }
@@ -344,7 +360,9 @@ final class LmdbView implements DiskView {
     /** The fields that only a row has take at least 8 bytes, and protobuf adds at most as many. */
     @Override
     public int encodedBytesMax() {
-      return cursor.val().remaining();
+      ByteBuffer stored = cursor.val();
+      return stored.remaining()
+          + (RowCodec.isInPieces(stored) ? codec.size(cursor.key(), stored).valueBytes() : 0);
     }
 
     private boolean advance(int readAheadRowBytesMax) {

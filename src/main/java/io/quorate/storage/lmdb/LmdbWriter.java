@@ -9,9 +9,11 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.Madvise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,17 +29,28 @@ final class LmdbWriter {
   private final LmdbGeneration generation;
   private final LmdbKeys keys = new LmdbKeys();
   private final RowCodec codec = new RowCodec();
+  private final ValuePieces pieces;
 
   LmdbWriter(LmdbGeneration generation) {
     this.generation = generation;
+    this.pieces = new ValuePieces(generation, keys, Madvise::willNeed);
   }
 
-  void putMemtable(Txn<ByteBuffer> txn, Memtable memtable) {
+  void putMemtable(Txn<ByteBuffer> txn, Memtable memtable, ValuePieces.Rule rule) {
+    boolean splits = generation.freeBytes(txn) >= rule.freeBytesMin();
+    int wholeBytesMax = splits ? rule.wholeBytesMax() : Integer.MAX_VALUE;
     try (Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn)) {
       memtable.forEachKey(row -> putKey(txn, cursor, row));
     }
     try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
-      memtable.forEachRevision(row -> putRevision(cursor, row));
+      memtable.forEachRevision(
+          row -> {
+            if (row.kv().value().size() > wholeBytesMax && !LmdbKeys.isLong(row.key())) {
+              putRevisionInPieces(txn, cursor, row);
+            } else {
+              putRevision(cursor, row);
+            }
+          });
     }
     for (SystemTable table : SystemTable.values()) {
       memtable.changes(table).forEach((key, value) -> putTable(txn, table, key, value));
@@ -50,13 +63,12 @@ final class LmdbWriter {
 
   /** Writes the metadata; call it last, since its version depends on the other rows. */
   void putState(Txn<ByteBuffer> txn, StoreMeta state) {
-    putMeta(
-        txn,
-        MetaRows.STATE,
+    Bytes encoded =
         state.encode(
             hasRows(txn, SystemTable.AUTH),
             hasRowsAbove(txn, state.revision()),
-            hasRows(txn, SystemTable.TIME)));
+            hasRows(txn, SystemTable.TIME));
+    putMeta(txn, MetaRows.STATE, pieces.exist(txn) ? ValuePieces.marked(encoded) : encoded);
   }
 
   private boolean hasRowsAbove(Txn<ByteBuffer> txn, long revision) {
@@ -79,9 +91,10 @@ final class LmdbWriter {
     }
   }
 
-  /** Removes {@code rows} from {@code revs}. */
-  void removeRevisions(Txn<ByteBuffer> txn, List<RevisionRow> rows) {
-    rows.forEach(row -> generation.revs().delete(txn, keys.ofRevision(row.revision())));
+  /** Removes rows from {@code revs}, with their pieces. */
+  void removeRevisions(Txn<ByteBuffer> txn, Collection<Revision> revisions) {
+    revisions.forEach(revision -> generation.revs().delete(txn, keys.ofRevision(revision)));
+    pieces.remove(txn, revisions);
   }
 
   /**
@@ -175,9 +188,17 @@ final class LmdbWriter {
     return codec.encode(lmdbKey, row, false, inline && !row.isTombstone());
   }
 
-  private void putRevision(Cursor<ByteBuffer> cursor, RevisionRow row) {
+  /** Appends {@code row} to {@code revs} in one piece. */
+  void putRevision(Cursor<ByteBuffer> cursor, RevisionRow row) {
     ByteBuffer lmdbKey = keys.ofRevision(row.revision());
     cursor.put(lmdbKey, codec.encode(lmdbKey, row, true, !row.isTombstone()), MDB_APPEND);
+  }
+
+  private void putRevisionInPieces(
+      Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, RevisionRow row) {
+    ByteBuffer lmdbKey = keys.ofRevision(row.revision());
+    cursor.put(lmdbKey, codec.encodeForPieces(lmdbKey, row), MDB_APPEND);
+    pieces.put(txn, row.revision(), row.kv().value());
   }
 
   void putTable(Txn<ByteBuffer> txn, SystemTable table, Bytes key, @Nullable Bytes value) {

@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.platform.files.Madvise;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.function.LongSupplier;

@@ -11,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.lmdbjava.Cursor;
 import org.lmdbjava.Txn;
 
 /**
@@ -30,8 +29,6 @@ final class Rollback {
   private final LmdbStore store;
   private final LmdbGeneration generation;
   private final LmdbWriter writer;
-  private final RowCodec codec = new RowCodec();
-  private final LmdbKeys keys = new LmdbKeys();
 
   Rollback(LmdbStore store) {
     this.store = store;
@@ -67,10 +64,11 @@ final class Rollback {
     long[] removedBytes = {0};
     generation.write(
         txn -> {
-          for (RevisionRow row = last(txn);
+          LmdbView view = new LmdbView(generation, txn);
+          for (RevisionRow row = last(view);
               row != null && row.main() > state.revision() && removedBytes[0] < STEP_BYTES_MAX;
-              row = last(txn)) {
-            undo(txn, row);
+              row = last(view)) {
+            undo(txn, row, superseded(view, row));
             removedBytes[0] += row.countedBytes();
           }
           writer.putState(txn, state);
@@ -79,15 +77,13 @@ final class Rollback {
     return diskBytes - removedBytes[0];
   }
 
-  private @Nullable RevisionRow last(Txn<ByteBuffer> txn) {
-    try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
-      return cursor.last() ? codec.decode(cursor.key(), cursor.val()) : null;
-    }
+  private static @Nullable RevisionRow last(LmdbView view) {
+    Revision last = view.lastRevision();
+    return last == null ? null : view.at(last);
   }
 
-  private void undo(Txn<ByteBuffer> txn, RevisionRow row) {
-    RevisionRow before = superseded(txn, row);
-    writer.removeRevisions(txn, List.of(row));
+  private void undo(Txn<ByteBuffer> txn, RevisionRow row, @Nullable RevisionRow before) {
+    writer.removeRevisions(txn, List.of(row.revision()));
     attach(txn, row, false);
     if (before == null) {
       writer.removeKey(txn, row);
@@ -97,18 +93,17 @@ final class Rollback {
     }
   }
 
-  private @Nullable RevisionRow superseded(Txn<ByteBuffer> txn, RevisionRow row) {
+  private static @Nullable RevisionRow superseded(LmdbView view, RevisionRow row) {
     Revision previous = row.previous();
     if (previous == null) {
       return null;
     }
-    ByteBuffer key = keys.ofRevision(previous);
-    ByteBuffer found = generation.revs().get(txn, key);
+    RevisionRow found = view.at(previous);
     if (found == null) {
       throw new CorruptStoreException(
           "revision " + row.revision() + " supersedes " + previous + ", which does not exist");
     }
-    return codec.decode(key, found);
+    return found;
   }
 
   private void attach(Txn<ByteBuffer> txn, RevisionRow row, boolean attached) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *           | lease (8, if there is one)
  *           | key length | key                     in revs, and in keys for a long key
  *           | value length | value                 if the row contains its value
+ *           | value length | its CRC-32C (4)       if its value is in {@link ValuePieces}
  *           | CRC-32C (4) over the LMDB key and all bytes before
  * </pre>
  *
@@ -31,22 +32,47 @@ final class RowCodec {
   private static final int HAS_VALUE = 2;
   private static final int HAS_LEASE = 4;
   private static final int HAS_KEY = 8;
+  private static final int IN_PIECES = 16;
   private static final int FIELDS_BEFORE_PREVIOUS = 4;
   private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
 
+  /** Reads the value of a revision from {@link ValuePieces}. */
+  interface Pieces {
+    Bytes read(Revision revision, int valueBytes);
+  }
+
+  private final Pieces pieces;
   private final CRC32C crc = new CRC32C();
   private ByteBuffer out = ByteBuffer.allocateDirect(4096);
   private int at;
 
+  /** A codec that reads no values in pieces. */
+  RowCodec() {
+    this(
+        (revision, valueBytes) -> {
+          throw new CorruptStoreException("revision " + revision + " must not be in pieces");
+        });
+  }
+
+  RowCodec(Pieces pieces) {
+    this.pieces = pieces;
+  }
+
   /** Encodes {@code row} under LMDB key {@code lmdbKey}; valid until the next call. */
   ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, boolean withKey, boolean withValue) {
+    return encode(lmdbKey, row, (withKey ? HAS_KEY : 0) | (withValue ? HAS_VALUE : 0));
+  }
+
+  /** The same for a row of {@code revs} whose value the caller stores in pieces. */
+  ByteBuffer encodeForPieces(ByteBuffer lmdbKey, RevisionRow row) {
+    return encode(lmdbKey, row, HAS_KEY | IN_PIECES);
+  }
+
+  private ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, int content) {
     MvccKeyValue kv = row.kv();
-    clear(FIXED_BYTES_MAX + kv.key().size() + kv.value().size());
-    int flags =
-        (kv.isTombstone() ? TOMBSTONE : 0)
-            | (withValue ? HAS_VALUE : 0)
-            | (kv.lease() != 0 ? HAS_LEASE : 0)
-            | (withKey ? HAS_KEY : 0);
+    boolean withValue = (content & HAS_VALUE) != 0;
+    clear(FIXED_BYTES_MAX + kv.key().size() + (withValue ? kv.value().size() : Integer.BYTES));
+    int flags = content | (kv.isTombstone() ? TOMBSTONE : 0) | (kv.lease() != 0 ? HAS_LEASE : 0);
     out.put((byte) flags);
     putVarLong(kv.modRevision());
     putVarLong(row.sub());
@@ -57,11 +83,14 @@ final class RowCodec {
     if (kv.lease() != 0) {
       out.putLong(kv.lease());
     }
-    if (withKey) {
+    if ((content & HAS_KEY) != 0) {
       putBytes(kv.key());
     }
     if (withValue) {
       putBytes(kv.value());
+    } else if ((content & IN_PIECES) != 0) {
+      putVarLong(kv.value().size());
+      out.putInt(checksum(kv.value()));
     }
     out.putInt(checksum(lmdbKey, out.duplicate().flip()));
     return out.flip();
@@ -118,6 +147,16 @@ final class RowCodec {
     return (in.get(in.position()) & (HAS_VALUE | TOMBSTONE)) != 0;
   }
 
+  /**
+   * Whether the value of the row in {@code in} is in pieces. Such a row has a short key, so this
+   * touches no page of a large row.
+   */
+  static boolean isInPieces(ByteBuffer in) {
+    return in.hasRemaining()
+        && in.remaining() <= FIXED_BYTES_MAX + LmdbKeys.LMDB_BYTES_MAX
+        && (in.get(in.position()) & IN_PIECES) != 0;
+  }
+
   /** The main revision of the row in {@code in}. */
   long main(ByteBuffer in) {
     at = in.position() + 1;
@@ -154,6 +193,9 @@ final class RowCodec {
    * verified only if the lengths in the row do not add up.
    */
   RowSize size(ByteBuffer lmdbKey, ByteBuffer in) {
+    if (isInPieces(in)) {
+      verify(lmdbKey, in);
+    }
     RowSize size = unverifiedSize(in);
     return size != null ? size : RowSize.of(decode(lmdbKey, in));
   }
@@ -183,7 +225,8 @@ final class RowCodec {
       int keyBytes = (int) getVarLong(in);
       at += keyBytes;
       long valueBytes = isTombstone(in) ? 0 : getVarLong(in);
-      return keyBytes >= 0 && valueBytes >= 0 && at + valueBytes + Integer.BYTES == in.limit()
+      long end = at + (isInPieces(in) ? Integer.BYTES : valueBytes) + Integer.BYTES;
+      return keyBytes >= 0 && valueBytes >= 0 && end == in.limit()
           ? new RowSize((int) valueBytes, isTombstone(in), previous)
           : null;
     } catch (IndexOutOfBoundsException damaged) {
@@ -226,11 +269,32 @@ final class RowCodec {
       at += Long.BYTES;
     }
     Bytes key = (flags & HAS_KEY) != 0 ? getBytes(in) : knownKey;
-    Bytes value = withValue && (flags & HAS_VALUE) != 0 ? getBytes(in) : Bytes.EMPTY;
+    Bytes value = Bytes.EMPTY;
+    if (withValue && (flags & HAS_VALUE) != 0) {
+      value = getBytes(in);
+    } else if (withValue && (flags & IN_PIECES) != 0) {
+      value = joined(in, new Revision(main, sub));
+    }
     return new RevisionRow(
         new MvccKeyValue(key, create, main, version, value, lease),
         sub,
         RevisionRow.previousOf(prevMain, prevSub));
+  }
+
+  private Bytes joined(ByteBuffer in, Revision revision) {
+    int valueBytes = (int) getVarLong(in);
+    int expected = in.getInt(at);
+    Bytes value = pieces.read(revision, valueBytes);
+    if (checksum(value) != expected) {
+      throw new CorruptStoreException("the pieces of revision " + revision + " are damaged");
+    }
+    return value;
+  }
+
+  private int checksum(Bytes value) {
+    crc.reset();
+    crc.update(value.unsafeArray());
+    return (int) crc.getValue();
   }
 
   private void verify(ByteBuffer lmdbKey, ByteBuffer in) {

@@ -1,6 +1,5 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.SystemTable;
@@ -104,14 +103,12 @@ public final class SnapshotPages implements AutoCloseable {
 
   /** Whether its commit is in the middle of an entry, see {@link MetaRows.DiskState}. */
   public boolean isUnfinished() {
-    ByteBuffer key = new LmdbKeys().ofTable(SystemTable.META, MetaRows.STATE);
-    ByteBuffer state = generation.systemTables().get(transaction, key);
-    return state != null && StoreMeta.isUnfinished(Bytes.copyOf(state));
+    return rows().get(SystemTable.META, MetaRows.STATE).filter(StoreMeta::isUnfinished).isPresent();
   }
 
   /** The rows of the same commit. The view ends with this snapshot, and must not be closed. */
   public DiskView rows() {
-    return new LmdbView(generation, Madvise::willNeed, System::nanoTime, transaction);
+    return new LmdbView(generation, transaction);
   }
 
   /** The bytes that are left to read. */

@@ -106,7 +106,7 @@ public final class StoreBuilder implements AutoCloseable {
 
   /** Adds rows of system tables. */
   public void add(Memtable tables) throws IOException {
-    write(txn -> writer.putMemtable(txn, tables));
+    write(txn -> writer.putMemtable(txn, tables, ValuePieces.Rule.NEVER));
   }
 
   /**

@@ -2,11 +2,13 @@ package io.quorate.storage.lmdb;
 
 import static org.lmdbjava.PutFlags.MDB_APPEND;
 
+import io.quorate.core.mvcc.RevisionRow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -14,9 +16,9 @@ import org.lmdbjava.SeekOp;
 import org.lmdbjava.Txn;
 
 /**
- * Copies the newest commit of a store to the next generation, without free pages. It works in
- * steps, between which its caller may pause: LMDB's own copy writes as fast as the disk can, and
- * meanwhile every fsync of the log waits.
+ * Copies the newest commit of a store to the next generation, without free pages and with whole
+ * values. It works in steps, between which its caller may pause: LMDB's own copy writes as fast as
+ * the disk can, and meanwhile every fsync of the log waits.
  *
  * <p>Then it catches up with the rows that were written meanwhile. Checkpoints wait while {@link
  * LmdbStore#finishDefragmentation} copies the rest, so that rest must not grow with the store. If
@@ -34,6 +36,7 @@ public final class StoreCopy implements AutoCloseable {
   private final LmdbGeneration target;
   private final Txn<ByteBuffer> snapshot;
   private final ReadAhead readAhead = new ReadAhead();
+  private final LmdbView snapshotRows;
   private final LmdbWriter writer;
   private final Iterator<Table> tables;
   private @Nullable Table table;
@@ -46,6 +49,7 @@ public final class StoreCopy implements AutoCloseable {
     this.source = source;
     this.target = target;
     this.snapshot = source.env().txnRead();
+    this.snapshotRows = new LmdbView(source, snapshot);
     this.writer = new LmdbWriter(target);
     this.tables =
         List.of(
@@ -105,10 +109,8 @@ public final class StoreCopy implements AutoCloseable {
     target.write(
         txn -> {
           try (Cursor<ByteBuffer> to = into.to().openCursor(txn)) {
-            for (long bytes = 0; more[0] && bytes < STEP_BYTES; more[0] = from.next()) {
-              readAhead.reached(from.key(), from.val());
-              bytes += from.key().remaining() + from.val().remaining();
-              to.put(from.key(), from.val(), MDB_APPEND);
+            for (long bytes = 0; more[0] && bytes < STEP_BYTES; more[0] = advance(from, into)) {
+              bytes += copyRow(from, into, to);
             }
           }
         });
@@ -116,6 +118,25 @@ public final class StoreCopy implements AutoCloseable {
     if (!more[0]) {
       endTable();
     }
+  }
+
+  /** Moves to the next row; false at the end, or at the pieces, which come last. */
+  private boolean advance(Cursor<ByteBuffer> from, Table of) {
+    return from.next()
+        && !(of.from().equals(source.systemTables()) && LmdbKeys.isOfPiece(from.key()));
+  }
+
+  /** Returns the size of the row, in bytes. */
+  private long copyRow(Cursor<ByteBuffer> from, Table of, Cursor<ByteBuffer> to) {
+    if (of.from().equals(source.revs()) && RowCodec.isInPieces(from.val())) {
+      RevisionRow whole = Objects.requireNonNull(snapshotRows.at(LmdbKeys.toRevision(from.key())));
+      writer.putRevision(to, whole);
+      return whole.countedBytes();
+    }
+    readAhead.reached(from.key(), from.val());
+    long bytes = (long) from.key().remaining() + from.val().remaining();
+    to.put(from.key(), from.val(), MDB_APPEND);
+    return bytes;
   }
 
   private void endTable() {

@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.Digest;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.platform.files.Madvise;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -120,14 +120,14 @@ public final class StoreImport implements AutoCloseable {
     Deque<Revision> left = new ArrayDeque<>(revisions);
     while (reviewed.compareTo(to) < 0) {
       List<RevisionRow> kept = new ArrayList<>();
-      List<RevisionRow> obsolete = new ArrayList<>();
+      List<Revision> obsolete = new ArrayList<>();
       for (RevisionRow row : presentRows(to)) {
         if (row.revision().equals(left.peek())) {
           left.remove();
           kept.add(row);
           count(row);
         } else {
-          obsolete.add(row);
+          obsolete.add(row.revision());
         }
       }
       write(

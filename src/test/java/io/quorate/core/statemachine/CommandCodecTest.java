@@ -277,11 +277,11 @@ class CommandCodecTest {
     assertThat(StoreMeta.decode(meta.encode(true, false, false))).isEqualTo(meta);
     assertThat(StoreMeta.decode(meta.encode(false, true, false))).isEqualTo(meta);
     byte[] later = meta.encode(true, false, false).toArray();
-    later[0] = 6;
+    later[0] = 7;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "store format 6, but this version only knows formats up to 5; Quorate 0.2.0"
+            "store format 7, but this version only knows formats up to 6; Quorate 0.2.0"
                 + " reads it");
   }
 

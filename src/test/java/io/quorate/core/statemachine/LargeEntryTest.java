@@ -13,6 +13,7 @@ import io.quorate.core.mvcc.PairMeter;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.storage.lmdb.MetaRows;
+import io.quorate.storage.lmdb.ValuePieces;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +48,7 @@ class LargeEntryTest {
   @BeforeEach
   void fill(@TempDir Path dir) throws IOException {
     stepwise = new StateMachineHarness(Files.createDirectory(dir.resolve("a")), SMALL);
+    stepwise.disk().splitValues(new ValuePieces.Rule(300, 0));
     atOnce = new StateMachineHarness(Files.createDirectory(dir.resolve("b")));
     for (StateMachineHarness member : List.of(stepwise, atOnce)) {
       member.grant(FEW_LONG, 60);

@@ -21,6 +21,7 @@ public final class LmdbDisk implements TestDisk {
 
   private final Path dir;
   private LmdbStore store;
+  private ValuePieces.Rule rule = ValuePieces.Rule.NEVER;
 
   /** Opens the store in {@code dir}. */
   public LmdbDisk(Path dir) {
@@ -28,9 +29,11 @@ public final class LmdbDisk implements TestDisk {
     this.store = openStore(dir);
   }
 
-  private static LmdbStore openStore(Path dir) {
+  private LmdbStore openStore(Path dir) {
     try {
-      return new LmdbStore(dir, MAP_BYTES);
+      LmdbStore opened = new LmdbStore(dir, MAP_BYTES);
+      opened.splitValues(() -> rule);
+      return opened;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -40,6 +43,11 @@ public final class LmdbDisk implements TestDisk {
     Membership nobody =
         new Membership(new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), new TreeSet<>(), false);
     return new StoreMeta(revision, 1, revision, compacted, 0, nobody);
+  }
+
+  /** Splits the values of later checkpoints by {@code newRule}. */
+  public void splitValues(ValuePieces.Rule newRule) {
+    rule = newRule;
   }
 
   /** The store itself. */

@@ -34,6 +34,9 @@ class LmdbModelTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void answersAsTheModel(long seed) {
     try (LmdbDisk disk = new LmdbDisk(dir)) {
+      if (seed % 2 == 0) {
+        disk.splitValues(new ValuePieces.Rule(/* wholeBytesMax= */ 0, /* freeBytesMin= */ 0));
+      }
       KvStoreHarness harness = new KvStoreHarness(disk);
       new StoreModelRun(harness, seed).play(500);
       assertThat(disk.keyCount(harness.store().memtables())).isPresent();

@@ -5,6 +5,7 @@ import static io.quorate.storage.lmdb.ReadAhead.MISSES_MAX;
 import static io.quorate.storage.lmdb.ReadAhead.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.platform.files.Madvise;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

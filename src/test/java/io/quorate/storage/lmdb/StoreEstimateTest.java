@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.Madvise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.quorate.storage.lmdb;
+package io.quorate.platform.files;
 
 import com.kenai.jffi.CallContext;
 import com.kenai.jffi.Invoker;
@@ -8,17 +8,17 @@ import com.kenai.jffi.Type;
 
 /**
  * Asks the kernel to read mapped pages in the background, with {@code posix_madvise}. It calls jffi
- * itself, since jnr-ffi would generate code during the first such read. {@link NativeLibraries}
+ * itself, since jnr-ffi would generate code during the first such read. The native library of jffi
  * must be loaded. Any thread.
  */
-final class Madvise {
+public final class Madvise {
   private static final int POSIX_MADV_WILLNEED = 3;
 
   /** Linux cuts a call to the read-ahead of the device, of which this is the default. */
   private static final long CALL_BYTES_MAX = 128 << 10;
 
   /** The size of a page of this machine, in bytes. */
-  static final long PAGE_BYTES = PageManager.getInstance().pageSize();
+  public static final long PAGE_BYTES = PageManager.getInstance().pageSize();
 
   /** Zero on a system without this function. */
   private static final long FUNCTION = Library.getDefault().getSymbolAddress("posix_madvise");
@@ -34,7 +34,7 @@ final class Madvise {
    *
    * @return whether the kernel has taken the advice for all of them
    */
-  static boolean willNeed(long address, long bytes) {
+  public static boolean willNeed(long address, long bytes) {
     if (FUNCTION == 0) {
       return false;
     }
