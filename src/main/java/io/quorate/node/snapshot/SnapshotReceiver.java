@@ -1,5 +1,7 @@
 package io.quorate.node.snapshot;
 
+import io.quorate.base.Heap;
+import org.apache.pekko.stream.OverflowStrategy;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
@@ -44,6 +46,10 @@ public final class SnapshotReceiver {
   private static final Logger LOG = FieldLogger.of(SnapshotReceiver.class);
 
   private static final long NOTHING = Long.MAX_VALUE;
+
+  /** Enough to keep the sender working while the import syncs a transaction. */
+  private static final int WAITING_FRAGMENTS_MAX =
+      (int) Math.max(1, Heap.queue(16L << 20) / ChunkFragments.FRAGMENT_BYTES_MAX);
 
   private final SnapshotStore store;
   private final MemberState state;
@@ -130,6 +136,8 @@ public final class SnapshotReceiver {
     }
     Incoming incoming = new Incoming(header);
     return chunks
+        .buffer(WAITING_FRAGMENTS_MAX, OverflowStrategy.backpressure())
+        .async()
         .map(incoming::take)
         .concatLazy(Source.unfold(incoming, Incoming::writeKeys))
         .withAttributes(ActorAttributes.dispatcher(Dispatchers.READERS_PATH))
