@@ -8,6 +8,8 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -36,6 +38,8 @@ public record Harvest(List<Retired> entries, Revision to) {
       Predicate<RevisionRow> isWanted) {
     List<Retired> entries = new ArrayList<>();
     Revision to = from;
+    Set<Bytes> deletedLater = Set.of();
+    long lookedAhead = 0;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
       for (long bytes = 0; ; ) {
         RowHead head = rows.nextHead();
@@ -46,16 +50,21 @@ public record Harvest(List<Retired> entries, Revision to) {
         if (row == null || !row.revision().equals(to) || to.main() > last || bytes >= bytesMax) {
           break;
         }
-        if (row.kv().version() != 1
-            && excluded.stream().noneMatch(row.key()::startsWith)
-            && isWanted.test(row)) {
+        boolean retires =
+            row.kv().version() != 1 && excluded.stream().noneMatch(row.key()::startsWith);
+        if (retires && !row.isTombstone() && lookedAhead != row.main()) {
+          deletedLater = deletedAfterPut(disk, row.revision().next());
+          lookedAhead = row.main();
+        }
+        boolean isDeletedLater = !row.isTombstone() && deletedLater.contains(row.key());
+        if (retires && (isDeletedLater || isWanted.test(row))) {
           RowHead superseded = disk.superseded(row);
           RevisionRow previous = superseded == null ? null : disk.at(superseded.row().revision());
           if (previous == null) {
             break;
           }
           if (previous.kv().lease() == 0 && previous.main() < row.main()) {
-            Retired entry = retired(previous.kv(), row);
+            Retired entry = retired(previous.kv(), row.main(), row.isTombstone() || isDeletedLater);
             entries.add(entry);
             bytes += row.key().size() + (long) entry.valueBytes();
           }
@@ -68,8 +77,25 @@ public record Harvest(List<Retired> entries, Revision to) {
     return new Harvest(entries, to);
   }
 
-  private static Retired retired(MvccKeyValue kv, RevisionRow by) {
-    return new Retired(
-        kv.withoutValue(), kv.value().size(), by.main(), by.isTombstone(), kv::value);
+  /** The keys that a revision has put, and deletes at or after its write {@code from}. */
+  private static Set<Bytes> deletedAfterPut(DiskView disk, Revision from) {
+    if (disk.sizeOf(from) == null) {
+      return Set.of();
+    }
+    Set<Bytes> keys = new TreeSet<>();
+    try (DiskView.RevisionCursor rows = disk.revisions(from)) {
+      for (RowHead head = rows.nextHead();
+          head != null && head.row().main() == from.main();
+          head = rows.nextHead()) {
+        if (head.row().isTombstone() && head.row().storedPrevious().main() == from.main()) {
+          keys.add(head.row().key());
+        }
+      }
+    }
+    return keys;
+  }
+
+  private static Retired retired(MvccKeyValue kv, long until, boolean wasDeleted) {
+    return new Retired(kv.withoutValue(), kv.value().size(), until, wasDeleted, kv::value);
   }
 }
