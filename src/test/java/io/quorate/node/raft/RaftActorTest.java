@@ -140,6 +140,7 @@ class RaftActorTest {
                     Map.of(
                         "quorate.journal.dir", dir.resolve("journal").toString(),
                         "quorate.node.reader-dispatcher", "pekko.actor.default-dispatcher",
+                        "quorate.node.short-reader-dispatcher", "pekko.actor.default-dispatcher",
                         "pekko.loglevel", "WARNING"))
                 .withFallback(ConfigFactory.defaultReference()));
     apply = kit.createTestProbe();
