@@ -102,7 +102,8 @@ class DistributionIT {
   void ctlHasEveryClassThatItsOwnClassesName() throws Exception {
     Set<String> found = new TreeSet<>(Set.of("io/quorate/tools/ctl/CtlMain"));
     Deque<String> unread = new ArrayDeque<>(found);
-    // Only for --backup, with which ctl has the libraries of utl.
+    // Only for --backup, snapshot status and snapshot restore, which get the libraries of utl.
+    found.add("io/quorate/tools/utl/UtlMain");
     found.add("io/quorate/tools/utl/backup/BackupReader");
     List<String> missing = new ArrayList<>();
     try (URLClassLoader ctl = loaderOf("ctl")) {
@@ -127,6 +128,13 @@ class DistributionIT {
         .contains("picocli", "/s3/", "--add-opens", "CtlMain revert");
     assertThat(launched("ctl", "revert", "--backup=b")).contains("picocli");
     assertThat(launched("ctl", "revert")).doesNotContain("picocli");
+  }
+
+  @Test
+  void ctlHasTheLibrariesOfUtlForSnapshotFiles() throws Exception {
+    assertThat(launched("ctl", "snapshot", "status", "f")).contains("picocli", "CtlMain snapshot");
+    assertThat(launched("ctl", "-w", "json", "snap", "restore", "f")).contains("picocli");
+    assertThat(launched("ctl", "snapshot", "save", "f")).doesNotContain("picocli");
   }
 
   private static Stream<String> classesIn(ClassReader read) {
