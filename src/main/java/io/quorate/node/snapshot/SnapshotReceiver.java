@@ -1,11 +1,10 @@
 package io.quorate.node.snapshot;
 
-import io.quorate.base.Heap;
-import org.apache.pekko.stream.OverflowStrategy;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
+import io.quorate.base.Heap;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.ProgressMeter;
@@ -28,6 +27,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
