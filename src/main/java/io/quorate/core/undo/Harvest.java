@@ -38,7 +38,7 @@ public record Harvest(List<Retired> entries, Revision to) {
       Predicate<RevisionRow> isWanted) {
     List<Retired> entries = new ArrayList<>();
     Revision to = from;
-    Set<Bytes> deletedLater = Set.of();
+    Set<Bytes> deletedLater = new TreeSet<>();
     long lookedAhead = 0;
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
       for (long bytes = 0; ; ) {
@@ -79,10 +79,10 @@ public record Harvest(List<Retired> entries, Revision to) {
 
   /** The keys that a revision has put, and deletes at or after its write {@code from}. */
   private static Set<Bytes> deletedAfterPut(DiskView disk, Revision from) {
-    if (disk.sizeOf(from) == null) {
-      return Set.of();
-    }
     Set<Bytes> keys = new TreeSet<>();
+    if (disk.sizeOf(from) == null) {
+      return keys;
+    }
     try (DiskView.RevisionCursor rows = disk.revisions(from)) {
       for (RowHead head = rows.nextHead();
           head != null && head.row().main() == from.main();
