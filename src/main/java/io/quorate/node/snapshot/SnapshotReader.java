@@ -46,6 +46,8 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   private final Digest digest = new Digest(0);
   private Bytes tableFrom = Bytes.EMPTY;
   private Revision last = Revision.START;
+  // At the row of last. It stays open between chunks, since it reads ahead.
+  private DiskView.@Nullable RevisionCursor cursor;
   private long rows;
   private long rowsSent;
   private long bytesRead;
@@ -187,6 +189,7 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
   public synchronized void close() {
     if (!ended) {
       ended = true;
+      closeCursor();
       view.close();
     }
   }
@@ -235,22 +238,27 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
    * False if it has rejected one, or there are no more rows.
    */
   private boolean read(Predicate<RevisionRow> consumer, BooleanSupplier room) {
-    boolean more = true;
-    try (DiskView.RevisionCursor cursor = view.revisions(last.next())) {
-      while (more && room.getAsBoolean()) {
-        more = cursor.next();
-        RevisionRow row = more ? cursor.row() : null;
-        if (row != null) {
-          more = consumer.test(row);
-          if (more) {
-            last = row.revision();
-            rows++;
-            bytesRead += row.countedBytes();
-            row.addTo(digest);
-          }
-        }
-      }
+    if (cursor == null) {
+      cursor = view.revisions(last.next());
     }
-    return more;
+    while (room.getAsBoolean()) {
+      RevisionRow row = cursor.next() ? cursor.row() : null;
+      if (row == null || !consumer.test(row)) {
+        closeCursor();
+        return false;
+      }
+      last = row.revision();
+      rows++;
+      bytesRead += row.countedBytes();
+      row.addTo(digest);
+    }
+    return true;
+  }
+
+  private void closeCursor() {
+    if (cursor != null) {
+      cursor.close();
+      cursor = null;
+    }
   }
 }

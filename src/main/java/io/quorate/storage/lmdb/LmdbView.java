@@ -312,10 +312,10 @@ final class LmdbView implements DiskView {
   /** Iterates over table {@code revs}. */
   private final class LmdbRevisionCursor implements RevisionCursor {
     private final Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn);
-    private final ReadAhead ahead = new ReadAhead(kernel, nanoTime);
+    private final ReadAhead.OfRevisions ahead =
+        new ReadAhead.OfRevisions(generation, txn, kernel, nanoTime);
     private final Revision from;
     private boolean started;
-    private int prefetchedRows;
 
     LmdbRevisionCursor(Revision from) {
       this.from = from;
@@ -329,32 +329,13 @@ final class LmdbView implements DiskView {
     /** Larger rows have pages of their own, which stay on disk. */
     @Override
     public boolean skim() {
-      return advance(generation.pageBytes() / 2);
+      return advance(0);
     }
 
     @Override
     public @Nullable RowHead nextHead() {
-      if (!skim()) {
-        return null;
-      }
-      prefetchedRows = Math.max(0, prefetchedRows - 1);
-      if (prefetchedRows == 0 && cursor.val().remaining() > generation.pageBytes() / 2) {
-        prefetchHeads();
-      }
-      return codec.head(cursor.key(), cursor.val(), generation.pageBytes());
-    }
-
-    /** Asks for the first pages of the next large rows, which the device reads at once. */
-    private void prefetchHeads() {
-      try (Cursor<ByteBuffer> later = generation.revs().openCursor(txn)) {
-        boolean found = later.get(cursor.key(), GetOp.MDB_SET_RANGE);
-        for (; found && prefetchedRows < ValuePrefetch.ROWS_MAX; found = later.next()) {
-          prefetchedRows++;
-          if (later.val().remaining() > generation.pageBytes() / 2) {
-            kernel.willNeed(BufferProxies.address(later.val()), 1);
-          }
-        }
-      }
+      // Reads the page of the first byte.
+      return advance(1) ? codec.head(cursor.key(), cursor.val(), generation.pageBytes()) : null;
     }
 
     /** The fields that only a row has take at least 8 bytes, and protobuf adds at most as many. */
@@ -365,12 +346,12 @@ final class LmdbView implements DiskView {
           + (RowCodec.isInPieces(stored) ? codec.size(cursor.key(), stored).valueBytes() : 0);
     }
 
-    private boolean advance(int readAheadRowBytesMax) {
+    private boolean advance(int readBytesMax) {
       boolean found =
           started ? cursor.next() : cursor.get(keys.ofRevision(from), GetOp.MDB_SET_RANGE);
       started = true;
-      if (found && cursor.val().remaining() <= readAheadRowBytesMax) {
-        ahead.reached(cursor.key(), cursor.val());
+      if (found) {
+        ahead.reached(cursor.key(), cursor.val(), readBytesMax);
       }
       return found;
     }
@@ -387,6 +368,7 @@ final class LmdbView implements DiskView {
 
     @Override
     public void close() {
+      ahead.close();
       cursor.close();
     }
   }

@@ -4,6 +4,10 @@ import io.quorate.platform.files.Madvise;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.lmdbjava.Cursor;
+import org.lmdbjava.GetOp;
+import org.lmdbjava.Txn;
 
 /**
  * Reads ahead of a scan. LMDB maps its file without the kernel's read-ahead, which point reads
@@ -88,6 +92,103 @@ final class ReadAhead {
       misses.remove(block);
       lastReadBlock = block;
       kernel.willNeed(block * BLOCK_BYTES, BLOCK_BYTES);
+    }
+  }
+
+  /**
+   * Reads ahead of an ascending scan of {@code revs}. Large rows have pages of their own, and the
+   * leaves tell where these are. So the kernel is asked for exactly the pages of the next rows, and
+   * reads them while the scan works. A batch has no more bytes than the scan has passed, so a short
+   * scan pays for few.
+   */
+  static final class OfRevisions implements AutoCloseable {
+    /** The bounds of a batch. Up to two batches lie ahead of the scan. */
+    private static final int BATCH_BYTES_MAX = 2 * BLOCK_BYTES;
+
+    private static final int BATCH_ROWS_MAX = BATCH_BYTES_MAX / PAGE_BYTES;
+
+    private final LmdbGeneration generation;
+    private final Txn<ByteBuffer> txn;
+    private final Kernel kernel;
+    private final ReadAhead leaves;
+    private @Nullable Cursor<ByteBuffer> ahead;
+    private int rowsAhead;
+    private int batchRows;
+    private long passedBytes;
+    // The adjacent rows that one call will ask for.
+    private long rangeStart;
+    private long rangeEnd;
+
+    OfRevisions(
+        LmdbGeneration generation, Txn<ByteBuffer> txn, Kernel kernel, LongSupplier nanoTime) {
+      this.generation = generation;
+      this.txn = txn;
+      this.kernel = kernel;
+      this.leaves = new ReadAhead(kernel, nanoTime);
+    }
+
+    /** The scan has reached the next row. It reads up to {@code readBytesMax} of a large one. */
+    void reached(ByteBuffer key, ByteBuffer row, int readBytesMax) {
+      boolean wasAsked = rowsAhead > 0;
+      rowsAhead = Math.max(0, rowsAhead - 1);
+      if (!isLarge(row)) {
+        leaves.reached(key, row);
+      } else if (readBytesMax > 0) {
+        if (!wasAsked) {
+          add(row, readBytesMax);
+        }
+        if (rowsAhead <= batchRows && passedBytes > 0) {
+          addBatch(key, readBytesMax);
+        }
+        ask();
+        passedBytes += Math.min(row.remaining(), readBytesMax);
+      }
+    }
+
+    private boolean isLarge(ByteBuffer row) {
+      return row.remaining() > generation.pageBytes() / 2;
+    }
+
+    private void addBatch(ByteBuffer key, int readBytesMax) {
+      if (ahead == null) {
+        ahead = generation.revs().openCursor(txn);
+      }
+      if (rowsAhead == 0) {
+        ahead.get(key, GetOp.MDB_SET_KEY);
+      }
+      long bytesLeft = Math.min(passedBytes, BATCH_BYTES_MAX);
+      for (batchRows = 0;
+          batchRows < BATCH_ROWS_MAX && bytesLeft > 0 && ahead.next();
+          batchRows++) {
+        bytesLeft -= isLarge(ahead.val()) ? add(ahead.val(), readBytesMax) : 0;
+      }
+      rowsAhead += batchRows;
+    }
+
+    private int add(ByteBuffer row, int readBytesMax) {
+      long start = BufferProxies.address(row);
+      if (start / generation.pageBytes() != (rangeEnd - 1) / generation.pageBytes() + 1) {
+        ask();
+        rangeStart = start;
+      }
+      int bytes = Math.min(row.remaining(), readBytesMax);
+      rangeEnd = start + bytes;
+      return bytes;
+    }
+
+    private void ask() {
+      if (rangeEnd > rangeStart) {
+        kernel.willNeed(rangeStart, rangeEnd - rangeStart);
+      }
+      rangeStart = 0;
+      rangeEnd = 0;
+    }
+
+    @Override
+    public void close() {
+      if (ahead != null) {
+        ahead.close();
+      }
     }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import static org.lmdbjava.PutFlags.MDB_APPEND;
 
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.platform.files.Madvise;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ public final class StoreCopy implements AutoCloseable {
   private final LmdbGeneration target;
   private final Txn<ByteBuffer> snapshot;
   private final ReadAhead readAhead = new ReadAhead();
+  private final ReadAhead.OfRevisions revisionsAhead;
   private final LmdbView snapshotRows;
   private final LmdbWriter writer;
   private final Iterator<Table> tables;
@@ -49,6 +51,8 @@ public final class StoreCopy implements AutoCloseable {
     this.source = source;
     this.target = target;
     this.snapshot = source.env().txnRead();
+    this.revisionsAhead =
+        new ReadAhead.OfRevisions(source, snapshot, Madvise::willNeed, System::nanoTime);
     this.snapshotRows = new LmdbView(source, snapshot);
     this.writer = new LmdbWriter(target);
     this.tables =
@@ -128,12 +132,17 @@ public final class StoreCopy implements AutoCloseable {
 
   /** Returns the size of the row, in bytes. */
   private long copyRow(Cursor<ByteBuffer> from, Table of, Cursor<ByteBuffer> to) {
-    if (of.from().equals(source.revs()) && RowCodec.isInPieces(from.val())) {
+    boolean isRevision = of.from().equals(source.revs());
+    if (isRevision) {
+      revisionsAhead.reached(from.key(), from.val(), Integer.MAX_VALUE);
+    } else {
+      readAhead.reached(from.key(), from.val());
+    }
+    if (isRevision && RowCodec.isInPieces(from.val())) {
       RevisionRow whole = Objects.requireNonNull(snapshotRows.at(LmdbKeys.toRevision(from.key())));
       writer.putRevision(to, whole);
       return whole.countedBytes();
     }
-    readAhead.reached(from.key(), from.val());
     long bytes = (long) from.key().remaining() + from.val().remaining();
     to.put(from.key(), from.val(), MDB_APPEND);
     return bytes;
@@ -179,6 +188,7 @@ public final class StoreCopy implements AutoCloseable {
     }
     open = false;
     endTable();
+    revisionsAhead.close();
     snapshot.close();
     source.release();
     target.release();

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
+import io.quorate.core.mvcc.DiskView.RevisionCursor;
+import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.Revision;
@@ -47,6 +49,7 @@ class ValuePrefetchTest {
   private Txn<ByteBuffer> txn;
   private long stepNanos = DEVICE_NANOS;
   private long now;
+  private int calls;
 
   private void fill(int valueBytes) throws IOException {
     try (LmdbDisk disk = new LmdbDisk(dir)) {
@@ -81,6 +84,7 @@ class ValuePrefetchTest {
   }
 
   private void willNeed(long address, long bytes) {
+    calls++;
     // Whole blocks are the read-ahead of table keys.
     if (bytes != ReadAhead.BLOCK_BYTES) {
       askedPages.addAll(pages(address, bytes));
@@ -179,6 +183,46 @@ class ValuePrefetchTest {
     fill(64 << 10);
     int valuesOfABlock = ReadAhead.BLOCK_BYTES / (64 << 10);
     assertThat(scan(KEYS, 100)).isGreaterThanOrEqualTo(100 / (valuesOfABlock + 1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2100, 10_240})
+  void aScanOfRevisionsAsksForLargeRowsBeforeItReachesThem(int valueBytes) throws IOException {
+    fill(valueBytes);
+    Set<Long> read = new HashSet<>();
+    int waits = 0;
+    try (RevisionCursor rows = revisions()) {
+      for (Set<Long> before = Set.of(); rows.next(); before = Set.copyOf(askedPages)) {
+        List<Long> pages = pagesOf(rows.row(false));
+        waits += before.containsAll(pages) ? 0 : 1;
+        read.addAll(pages);
+        assertThat(askedPages.size()).isLessThanOrEqualTo(3 * read.size());
+      }
+    }
+    assertThat(waits).isEqualTo(2);
+    assertThat(askedPages).isEqualTo(read);
+    assertThat(calls).isLessThan(KEYS / 10);
+  }
+
+  @Test
+  void aScanOfHeadsAsksForOnePageOfEachRowAndSkimmingForNone() throws IOException {
+    fill(10_240);
+    try (RevisionCursor rows = revisions()) {
+      while (rows.skim()) {
+        assertThat(askedPages).isEmpty();
+      }
+    }
+    Set<Long> firstPages = new HashSet<>();
+    try (RevisionCursor rows = revisions()) {
+      for (RowHead head = rows.nextHead(); head != null; head = rows.nextHead()) {
+        firstPages.add(pagesOf(head.row()).get(0));
+      }
+    }
+    assertThat(askedPages).hasSize(KEYS).isEqualTo(firstPages);
+  }
+
+  private RevisionCursor revisions() {
+    return new LmdbView(generation, this::willNeed, () -> now, txn).revisions(0);
   }
 
   @Test
