@@ -30,7 +30,7 @@ public final class ValuePieces {
    * @param freeBytesMin no value is split while the free pages take less
    */
   public record Rule(int wholeBytesMax, long freeBytesMin) {
-    /** Below these sizes, the search takes about 50 ms or less. */
+    /** Below these sizes, the search takes about as long as the rest of a checkpoint. */
     public static final Rule DEFAULT = new Rule(64 << 10, 512L << 20);
 
     /** Splits no value. */

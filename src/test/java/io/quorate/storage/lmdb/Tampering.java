@@ -146,6 +146,15 @@ public final class Tampering {
     Files.write(file, bytes);
   }
 
+  /** Whether the open store in the directory {@code store} has split a value. */
+  public static boolean hasPieces(Path store) {
+    LmdbGeneration lmdb =
+        LmdbGeneration.OPEN.stream().filter(each -> each.dir().startsWith(store)).findAny().get();
+    try (Txn<ByteBuffer> txn = lmdb.env().txnRead()) {
+      return new ValuePieces(lmdb, new LmdbKeys(), (address, bytes) -> {}).exist(txn);
+    }
+  }
+
   /** Closes the store and its copies as the end of a process does. Nothing may use them again. */
   public static void abandon(Path store) {
     for (LmdbGeneration generation : LmdbGeneration.OPEN) {
