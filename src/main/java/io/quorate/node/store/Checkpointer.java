@@ -283,7 +283,11 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   private Behavior<Command> onStep() {
     Running running = compaction;
-    if (running == null || defragmenting != null) {
+    if (running == null) {
+      return this;
+    }
+    if (defragmenting != null) {
+      discountObsolete(running);
       return this;
     }
     boolean isPaced = dependencies.pacer().isPaced();
@@ -305,18 +309,36 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     int rowsMax = isPaced ? Math.min(PACED_ROWS_MAX, pace.rowsMax()) : pace.rowsMax();
     LmdbStore.CompactionStep step =
         space.whenRoom(() -> store.compact(running.at(), settled, rowsMax));
-    long now = clock.nanoTime();
     // First, so that a client that has waited for the compaction finds all of it in the metrics.
-    dependencies
-        .onRemoved()
-        .removed(store.diskBytes(), new TimedStep(step, now - begin, now - running.beginNanos()));
+    Duration took = report(running, step, begin);
     if (step.finished()) {
       compaction = null;
       dependencies.hashes().compactionFinished(running.at());
     } else {
-      scheduleStep(pauseAfter(Duration.ofNanos(now - begin), isPaced));
+      scheduleStep(pauseAfter(took, isPaced));
     }
     return this;
+  }
+
+  /**
+   * A defragmentation catches up only with rows that were added, so none is removed before it ends.
+   * Until then, obsolete rows are only taken out of the quota.
+   */
+  private void discountObsolete(Running running) {
+    long begin = clock.nanoTime();
+    boolean isFinished = store.findObsolete(running.at(), pace.rowsMax());
+    Duration took = report(running, new LmdbStore.CompactionStep(0, false), begin);
+    if (!isFinished) {
+      scheduleStep(pauseAfter(took, false));
+    }
+  }
+
+  /** Returns how long the step took. */
+  private Duration report(Running running, LmdbStore.CompactionStep step, long beginNanos) {
+    long now = clock.nanoTime();
+    TimedStep timed = new TimedStep(step, now - beginNanos, now - running.beginNanos());
+    dependencies.onRemoved().removed(store.countedBytes(), timed);
+    return Duration.ofNanos(timed.nanos());
   }
 
   /** Returns whether all hashes are complete. */

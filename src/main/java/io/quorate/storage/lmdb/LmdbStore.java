@@ -7,6 +7,7 @@ import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.MemtableView;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.DiskFullException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,6 +43,9 @@ public final class LmdbStore implements AutoCloseable {
   private volatile long diskBytes;
   private CompactionProgress compactionProgress = CompactionProgress.NONE;
   private long compactingAt;
+  // What findObsolete has found up to which row, and compact has not removed yet.
+  private long obsoleteBytes;
+  private Revision obsoleteCursor = Revision.START;
   private long installedIndex;
   private volatile KeyCount keyCount = KeyCount.EMPTY;
   private volatile LongConsumer commitObserver = nanos -> {};
@@ -157,9 +162,14 @@ public final class LmdbStore implements AutoCloseable {
    */
   public record CompactionStep(int removed, boolean finished) {}
 
-  /** What the rows on disk count against the quota, in bytes. */
+  /** The size of the rows on disk as the quota counts it, in bytes. */
   public long diskBytes() {
     return diskBytes;
+  }
+
+  /** The same without what {@link #findObsolete} has found. For the writer's thread. */
+  public long countedBytes() {
+    return Math.max(0, diskBytes - obsoleteBytes);
   }
 
   /**
@@ -308,7 +318,7 @@ public final class LmdbStore implements AutoCloseable {
     meta = state;
     diskBytes = bytes;
     GenerationDirs.sweep(dir, into.dir());
-    return bytes;
+    return countedBytes();
   }
 
   /**
@@ -390,7 +400,23 @@ public final class LmdbStore implements AutoCloseable {
         commitObserver);
     diskBytes = bytes;
     compactionProgress = next;
+    obsoleteBytes = next.finished() == at ? 0 : Math.max(0, obsoleteBytes - slice.countedBytes());
     return new CompactionStep(slice.removed(), next.finished() == at);
+  }
+
+  /**
+   * Finds some of the rows that {@link #compact} will remove, and takes them out of {@link
+   * #countedBytes}; returns whether all are found. Writes nothing.
+   */
+  public boolean findObsolete(long at, int rowsMax) {
+    Revision from = Collections.max(List.of(obsoleteCursor, compactionProgress.cursor()));
+    Compactor.Slice slice =
+        new Compactor(current)
+            .slice(new CompactionProgress(compactionProgress.finished(), from), at, at, rowsMax);
+    boolean isFinished = slice.progress().finished() == at;
+    obsoleteBytes += slice.countedBytes();
+    obsoleteCursor = isFinished ? Revision.firstOf(at + 1) : slice.progress().cursor();
+    return isFinished;
   }
 
   /**
@@ -459,6 +485,8 @@ public final class LmdbStore implements AutoCloseable {
     meta = null;
     diskBytes = 0;
     compactionProgress = CompactionProgress.NONE;
+    obsoleteBytes = 0;
+    obsoleteCursor = Revision.START;
     try (DiskView view = openView()) {
       readMeta(view);
     }

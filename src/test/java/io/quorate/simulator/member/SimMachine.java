@@ -25,6 +25,9 @@ public class SimMachine {
   /** How long it takes to accept a chunk of a snapshot, in nanoseconds. */
   public long chunkNanos;
 
+  /** Whether its pool for long reads runs no task. */
+  public boolean areReadersHung;
+
   /** The requests that its processes have received by URL, each on a connection of its own. */
   public long urlRequests;
 

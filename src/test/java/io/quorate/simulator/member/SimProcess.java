@@ -195,13 +195,17 @@ public final class SimProcess implements Host, Clock {
   void submit(String name, Runnable task) {
     if (booting) {
       held.add(task);
-    } else if (!WRITERS.contains(name)) {
-      later(delayOf(name), task);
-    } else if (member.disk().isHung) {
+    } else if (isHung(name)) {
       later(VirtualTime.SECONDS, () -> submit(name, task));
     } else {
-      later(member.disk().writeNanos(), task);
+      later(WRITERS.contains(name) ? member.disk().writeNanos() : delayOf(name), task);
     }
+  }
+
+  private boolean isHung(String name) {
+    return WRITERS.contains(name)
+        ? member.disk().isHung
+        : member.areReadersHung && name.equals(Dispatchers.READERS_PATH);
   }
 
   private long delayOf(String name) {
