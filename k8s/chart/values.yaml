@@ -56,7 +56,7 @@ persistence:
   # Otherwise global.defaultStorageClass, global.storageClass or the cluster's default. "-" is none.
   storageClass: ""
 
-# 0 for a quarter of persistence.size less 480 MiB, up to 8 GiB; see docs/operate/sizing.md#disk.
+# 0 for a quarter of persistence.size less 480 MiB; see docs/operate/sizing.md#disk.
 # From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that. So it is
 # on any volume whose earlier quota the chart cannot look up, as under Argo CD.
 quotaBackendBytes: 0

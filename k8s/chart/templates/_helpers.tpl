@@ -92,13 +92,13 @@ annotations:
 {{- end -}}
 
 {{/*
-In bytes: the largest that docs/operate/sizing.md allows for the volume, up to 8 GiB. An upgrade
-never lowers it by itself, which could stop all writes. So it is at least the running quota, or,
-where there may be data but that quota is unknown, the 4 GiB that chart 0.1.0 gave every volume.
+In bytes: the largest that docs/operate/sizing.md allows for the volume. An upgrade never lowers it
+by itself, which could stop all writes. So it is at least the running quota, or, where there may be
+data but that quota is unknown, the 4 GiB that chart 0.1.0 gave every volume.
 */}}
 {{- define "quorate.quota" -}}
 {{- $volume := include "quorate.mebibytes" .Values.persistence.size | int64 -}}
-{{- $quota := div (sub $volume 480) 4 | max (div $volume 8) | min 8192 -}}
+{{- $quota := div (sub $volume 480) 4 | max (div $volume 8) -}}
 {{- if ge $quota 1024 }}{{ $quota = mul (div $quota 256) 256 }}{{ end -}}
 {{- $name := include "quorate.name" . -}}
 {{- /* While its volumes grow, the pods run without a StatefulSet. */ -}}

@@ -149,7 +149,8 @@ class ChartRenderingIT {
     "1Gi, 4096",
     "200Mi, 4096",
     "24Gi, 5888",
-    "1Ti, 8192"
+    "161Gi, 40960",
+    "1Ti, 261888"
   })
   void quotaFollowsTheVolume(String volume, long quota) {
     assertThat(
