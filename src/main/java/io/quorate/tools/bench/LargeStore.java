@@ -10,6 +10,7 @@ import io.quorate.platform.process.HostCommand;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
+import io.quorate.proto.etcd.HashKVRequest;
 import io.quorate.proto.etcd.MemberAddRequest;
 import io.quorate.proto.etcd.MemberRemoveRequest;
 import io.quorate.proto.etcd.PutRequest;
@@ -17,10 +18,14 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
+import io.quorate.proto.etcd.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -34,12 +39,15 @@ final class LargeStore implements AutoCloseable {
   static final List<String> STEPS =
       List.of(
           "get",
+          "count",
           "list",
           "compact",
           "snapshot",
           "backup",
           "defragment",
           "join",
+          "lag",
+          "hash",
           "restart",
           "delete");
 
@@ -49,6 +57,7 @@ final class LargeStore implements AutoCloseable {
   private static final int GETS = 10_000;
   private static final int PAGE_KEYS = 500;
   private static final int CHUNKS_IN_FLIGHT_MAX = 64;
+  private static final Duration CAUGHT_UP_WITHIN = Duration.ofMillis(100);
 
   /** One key in this many is written twice, so that a compaction has something to remove. */
   private static final int REWRITTEN_IN = 10;
@@ -62,19 +71,22 @@ final class LargeStore implements AutoCloseable {
   private final MeasuredCluster cluster;
   private final Scenario.Collector collector;
   private final int keys;
+  private final int valueBytes;
   private final Connections connections;
   private final GrpcChannel channel;
+  private int absent;
 
-  LargeStore(MeasuredCluster cluster, Scenario.Collector collector, int keys) {
+  LargeStore(MeasuredCluster cluster, Scenario.Collector collector, int keys, int valueBytes) {
     this.cluster = cluster;
     this.collector = collector;
     this.keys = keys;
+    this.valueBytes = valueBytes;
     this.connections = new Connections(List.of(cluster.clientSettings(0, Scenario.STEP_WITHIN)), 1);
     this.channel = connections.of(0).channel();
   }
 
   /** Writes all keys in a scattered order, and then some of them again. */
-  void load(int valueBytes) throws IOException {
+  void load() throws IOException {
     long total = (long) keys + keys / REWRITTEN_IN;
     int perTxn = Math.max(1, Math.min(Math.min(keys, TXN_PUTS_MAX), TXN_BYTES_MAX / valueBytes));
     AtomicLong next = new AtomicLong();
@@ -84,14 +96,20 @@ final class LargeStore implements AutoCloseable {
               long first = next.getAndAdd(perTxn);
               List<PutRequest> puts =
                   LongStream.range(first, Math.min(total, first + perTxn))
-                      .mapToObj(i -> put(i * SCATTERED % keys, valueBytes))
+                      .mapToObj(i -> put(i * SCATTERED % keys))
                       .toList();
               return to.call(RpcMethods.TXN, Loads.txn(puts), Function.identity());
             });
     txns.run(connections, LOADERS, (int) ((total + perTxn - 1) / perTxn), collector);
   }
 
-  private static PutRequest put(long number, int valueBytes) {
+  /** Gives a random key a new value. */
+  CompletionStage<?> update(GrpcChannel to) {
+    return to.call(
+        RpcMethods.PUT, put(ThreadLocalRandom.current().nextInt(keys)), Function.identity());
+  }
+
+  private PutRequest put(long number) {
     byte[] value = new byte[valueBytes];
     ThreadLocalRandom.current().nextBytes(value);
     return PutRequest.newBuilder()
@@ -104,9 +122,13 @@ final class LargeStore implements AutoCloseable {
     return collector.status(channel).getDbSize() / (double) (1 << 20);
   }
 
-  /** Whether the server can run a step: a backup needs the launcher of Quorate. */
+  /** A backup needs the launcher of Quorate, and a member can be absent only from a majority. */
   boolean supports(String step) {
-    return !step.equals("backup") || cluster.server().program().command().indexOf("serve") == 1;
+    return switch (step) {
+      case "backup" -> cluster.server().program().command().indexOf("serve") == 1;
+      case "lag" -> cluster.spare() >= 3;
+      default -> true;
+    };
   }
 
   /** Runs one of the {@link #STEPS}. */
@@ -114,6 +136,7 @@ final class LargeStore implements AutoCloseable {
     switch (step) {
       case "get" ->
           Loads.calls(this::getRandom).run(connections, 1, Math.min(keys, GETS), collector);
+      case "count" -> count();
       case "list" -> list();
       case "compact" -> compact();
       case "snapshot" -> snapshot();
@@ -121,6 +144,8 @@ final class LargeStore implements AutoCloseable {
       case "defragment" ->
           collector.call(channel, RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
       case "join" -> join();
+      case "lag" -> catchUp(absent);
+      case "hash" -> compareHashes();
       case "restart" -> restart();
       case "delete" -> delete();
       default -> throw new IllegalArgumentException("no step " + step);
@@ -131,6 +156,12 @@ final class LargeStore implements AutoCloseable {
     ByteString key = Loads.objectKey(ThreadLocalRandom.current().nextInt(keys));
     RangeRequest get = RangeRequest.newBuilder().setKey(key).build();
     return from.call(RpcMethods.RANGE, get, answer -> Loads.checked(answer, 1));
+  }
+
+  private void count() throws IOException {
+    RangeRequest all =
+        RangeRequest.newBuilder().setKey(FIRST).setRangeEnd(END).setCountOnly(true).build();
+    expectAllKeys("counted", collector.call(channel, RpcMethods.RANGE, all).getCount());
   }
 
   /** Lists all keys at one revision, in pages, as an API server of Kubernetes does. */
@@ -147,8 +178,12 @@ final class LargeStore implements AutoCloseable {
       ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
       next.setKey(last.concat(ByteString.copyFrom(new byte[1])));
     }
-    if (listed != keys) {
-      throw new IOException("it has listed " + listed + " keys instead of " + keys);
+    expectAllKeys("listed", listed);
+  }
+
+  private void expectAllKeys(String verb, long found) throws IOException {
+    if (found != keys) {
+      throw new IOException("it has " + verb + " " + found + " keys instead of " + keys);
     }
   }
 
@@ -177,7 +212,7 @@ final class LargeStore implements AutoCloseable {
     HostCommand.run(Scenario.STEP_WITHIN, line);
   }
 
-  /** Adds a learner, waits until it has the store, and removes it. */
+  /** Adds a learner, waits until it has caught up, and removes it. */
   private void join() throws IOException {
     int spare = cluster.spare();
     MemberAddRequest add =
@@ -186,16 +221,52 @@ final class LargeStore implements AutoCloseable {
             .setIsLearner(true)
             .build();
     long id = collector.call(channel, RpcMethods.MEMBER_ADD, add).getMember().getID();
-    long revision = revision(channel);
-    cluster.launch(spare);
-    cluster.awaitListening(spare, collector);
-    try (GrpcChannel learner =
-        GrpcChannel.open(cluster.clientSettings(spare, Scenario.STEP_WITHIN))) {
-      Scenario.poll(() -> revision(learner) >= revision);
-    }
+    catchUp(spare);
     cluster.kill(spare);
     collector.call(
         channel, RpcMethods.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build());
+  }
+
+  /** Kills a follower that has no clients. The step {@code lag} starts it again. */
+  void killFollower() throws IOException {
+    try (GrpcChannel second = open(1)) {
+      StatusResponse status = collector.status(second);
+      absent = status.getLeader() == status.getHeader().getMemberId() ? 2 : 1;
+    }
+    cluster.kill(absent);
+  }
+
+  /** Starts a member, and waits until it has a revision that was the newest a moment ago. */
+  private void catchUp(int member) throws IOException {
+    cluster.launch(member);
+    cluster.awaitListening(member, collector);
+    try (GrpcChannel behind = open(member)) {
+      Scenario.poll(
+          () -> {
+            long newest = revision(channel);
+            Scenario.sleep(CAUGHT_UP_WITHIN);
+            return revision(behind) >= newest;
+          });
+    }
+  }
+
+  private GrpcChannel open(int member) {
+    return GrpcChannel.open(cluster.clientSettings(member, Scenario.STEP_WITHIN));
+  }
+
+  /** Asks one member after another for its hash at the same revision. */
+  private void compareHashes() throws IOException {
+    HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision(channel)).build();
+    Set<Integer> hashes = new HashSet<>();
+    cluster.awaitAnswers(collector);
+    for (int i = 0; i < cluster.spare(); i++) {
+      try (GrpcChannel member = open(i)) {
+        hashes.add(collector.call(member, RpcMethods.HASH_KV, request).getHash());
+      }
+    }
+    if (hashes.size() > 1) {
+      throw new IOException("the members' hashes differ at revision " + request.getRevision());
+    }
   }
 
   /** Kills all members, and starts them again. */

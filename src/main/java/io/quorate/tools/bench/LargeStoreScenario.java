@@ -1,5 +1,6 @@
 package io.quorate.tools.bench;
 
+import io.quorate.client.wire.ChannelSettings;
 import io.quorate.tools.bench.Results.Fact;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,22 +40,41 @@ final class LargeStoreScenario extends Scenario {
   @Option(
       names = "--rate",
       paramLabel = "N",
-      description = "writes per second during the steps, or 0 for none; default: ${DEFAULT-VALUE}")
+      description = "small writes per second, or 0 for none; default: ${DEFAULT-VALUE}")
   private int rate = 1_000;
+
+  @Option(
+      names = "--updates",
+      paramLabel = "N",
+      description = "updates of the keys per second after the load; default: ${DEFAULT-VALUE}")
+  private int updates;
+
+  @Option(
+      names = "--compact-seconds",
+      paramLabel = "N",
+      description = "the interval of compactions, or 0 for none; default: ${DEFAULT-VALUE}")
+  private int compactSeconds;
+
+  @Option(
+      names = "--absent-seconds",
+      paramLabel = "N",
+      description = "how long a follower is down before the step lag; default: ${DEFAULT-VALUE}")
+  private int absentSeconds = 180;
 
   @Option(
       names = "--seconds",
       paramLabel = "N",
       description =
-          "duration of the warm-up and of the baseline of the writes; default: ${DEFAULT-VALUE}")
+          "duration of the warm-up, and of the measurements without a step; default:"
+              + " ${DEFAULT-VALUE}")
   private int seconds = 20;
 
   @Option(
       names = "--only",
       paramLabel = "STEPS",
       description = {
-        "comma-separated: get, list, compact, snapshot, backup, defragment, join, restart,",
-        "delete; default: all"
+        "comma-separated: get, count, list, compact, snapshot, backup, defragment, join,",
+        "lag (needs three members), hash, restart, delete; default: all"
       })
   private String only = "";
 
@@ -69,6 +89,9 @@ final class LargeStoreScenario extends Scenario {
     check("--keys", keys, 1, KEYS_MAX);
     check("--value-bytes", valueBytes, 1, VALUE_BYTES_MAX);
     check("--rate", rate, 0, RATE_MAX);
+    check("--updates", updates, 0, RATE_MAX);
+    check("--compact-seconds", compactSeconds, 0, SECONDS_MAX);
+    check("--absent-seconds", absentSeconds, 0, SECONDS_MAX);
     check("--seconds", seconds, 1, SECONDS_MAX);
     steps = chosen("--only", only, LargeStore.STEPS);
   }
@@ -82,46 +105,92 @@ final class LargeStoreScenario extends Scenario {
   Fact load() {
     return new Fact(
         "load",
-        "%d keys with values of %d bytes, %d writes a second".formatted(keys, valueBytes, rate));
+        "%d keys with values of %d bytes, %d small writes and %d updates a second%s"
+            .formatted(
+                keys,
+                valueBytes,
+                rate,
+                updates,
+                compactSeconds == 0 ? "" : ", a compaction every " + compactSeconds + " s"));
   }
 
   @Override
   void run(MeasuredCluster cluster, Collector collector) throws IOException {
-    try (LargeStore store = new LargeStore(cluster, collector, keys)) {
-      collector.time("load", () -> store.load(valueBytes));
+    ChannelSettings member = cluster.clientSettings().get(0);
+    try (LargeStore store = new LargeStore(cluster, collector, keys, valueBytes);
+        PeriodicCompaction compaction =
+            new PeriodicCompaction(member, Duration.ofSeconds(compactSeconds))) {
+      Traffic traffic = new Traffic(member, store, collector);
+      traffic.time("load", 0, store::load);
+      collector.put("load, CPU time, s", cluster.cpuSeconds());
+      collector.put("anonymous memory after the load, MiB", cluster.anonymousMebibytes());
       collector.put("store, MiB", store.mebibytes());
-      if (rate > 0) {
-        Duration time = Duration.ofSeconds(seconds);
-        collector.begin("only writes");
-        try (SteadyWriter writer = new SteadyWriter(cluster.clientSettings().get(0), rate)) {
-          writer.take(time, collector);
-          collector.put("only writes, p99, ms", writer.take(time, collector).p99Millis());
-        }
-      }
-      for (String step : steps) {
-        if (step.equals("restart")) {
-          collector.time(step, () -> store.run(step));
-          collector.put("anonymous memory after the restart, MiB", cluster.anonymousMebibytes());
-        } else if (store.supports(step)) {
-          duringWrites(step, () -> store.run(step), cluster, collector);
+      traffic.alone("warm-up");
+      traffic.alone("only writes");
+      for (String step : steps.stream().filter(store::supports).toList()) {
+        Step work = () -> store.run(step);
+        switch (step) {
+          // These need one revision, or one compact revision, throughout.
+          case "list", "hash" -> compaction.without(() -> traffic.time(step, updates, work));
+          case "lag" -> {
+            store.killFollower();
+            traffic.during("absence", updates, () -> sleep(Duration.ofSeconds(absentSeconds)));
+            traffic.time(step, updates, work);
+          }
+          case "restart" -> {
+            collector.time(step, work);
+            collector.put("anonymous memory after the restart, MiB", cluster.anonymousMebibytes());
+            traffic.alone("after the restart");
+          }
+          case "delete" -> traffic.time(step, 0, work);
+          default -> traffic.time(step, updates, work);
         }
       }
     }
   }
 
-  private void duringWrites(String name, Step step, MeasuredCluster cluster, Collector collector)
-      throws IOException {
-    if (rate == 0) {
-      collector.time(name, step);
-      return;
+  /** The writes beside the steps. It records the latency of the small ones, and all failures. */
+  private final class Traffic {
+    private final ChannelSettings member;
+    private final LargeStore store;
+    private final Collector collector;
+
+    Traffic(ChannelSettings member, LargeStore store, Collector collector) {
+      this.member = member;
+      this.store = store;
+      this.collector = collector;
     }
-    try (SteadyWriter writer = new SteadyWriter(cluster.clientSettings().get(0), rate)) {
-      writer.take(Duration.ZERO, collector);
-      collector.time(name, step);
-      SteadyWriter.Window window = writer.take(Duration.ZERO, collector);
-      collector.put(name + ", p99 of writes, ms", window.p99Millis());
-      if (window.failed() > 0) {
-        collector.put(name + ", failed writes", (double) window.failed());
+
+    void alone(String name) throws IOException {
+      if (rate > 0) {
+        during(name, updates, () -> sleep(Duration.ofSeconds(seconds)));
+      }
+    }
+
+    void time(String name, int updateRate, Step step) throws IOException {
+      during(name, updateRate, () -> collector.time(name, step));
+    }
+
+    void during(String name, int updateRate, Step step) throws IOException {
+      collector.begin(name);
+      try (SteadyWriter small = rate == 0 ? null : new SteadyWriter(member, rate);
+          SteadyWriter large =
+              updateRate == 0 ? null : new SteadyWriter(member, updateRate, store::update)) {
+        if (small != null) {
+          // Excludes the time to connect.
+          small.take(Duration.ZERO, collector);
+        }
+        step.run();
+        long failed = large == null ? 0 : large.take(Duration.ZERO, collector).failed();
+        if (small != null) {
+          SteadyWriter.Window window = small.take(Duration.ZERO, collector);
+          collector.put(name + ", p99 of writes, ms", window.p99Millis());
+          collector.put(name + ", slowest write, ms", window.maxMillis());
+          failed += window.failed();
+        }
+        if (failed > 0) {
+          collector.put(name + ", failed writes", (double) failed);
+        }
       }
     }
   }

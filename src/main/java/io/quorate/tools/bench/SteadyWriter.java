@@ -5,8 +5,10 @@ import io.quorate.client.wire.GrpcChannel;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -21,12 +23,14 @@ final class SteadyWriter implements AutoCloseable {
    * The writes that were answered during some time.
    *
    * @param p99Millis the 99th percentile of the latency of those that succeeded
+   * @param maxMillis the highest of these latencies
    * @param gapSeconds the longest time between two that succeeded
    * @param failed how many failed
    */
-  record Window(double p99Millis, double gapSeconds, long failed) {}
+  record Window(double p99Millis, double maxMillis, double gapSeconds, long failed) {}
 
   private final GrpcChannel channel;
+  private final Function<GrpcChannel, CompletionStage<?>> write;
   private final Thread sender;
   private final Histogram latencies = Load.newHistogram();
   private long lastSuccessNanos = System.nanoTime();
@@ -35,8 +39,14 @@ final class SteadyWriter implements AutoCloseable {
   private long awaitedDueNanos;
   private CompletableFuture<Boolean> awaited = new CompletableFuture<>();
 
-  /** Starts to write {@code rate} times a second. */
+  /** Starts to write a small value {@code rate} times a second. */
   SteadyWriter(ChannelSettings member, int rate) {
+    this(member, rate, Loads::putRandom);
+  }
+
+  /** Starts to call {@code write} {@code rate} times a second. */
+  SteadyWriter(ChannelSettings member, int rate, Function<GrpcChannel, CompletionStage<?>> write) {
+    this.write = write;
     this.channel = GrpcChannel.open(member);
     this.sender = new Thread(() -> send(rate), "bench-writer");
     sender.start();
@@ -52,7 +62,8 @@ final class SteadyWriter implements AutoCloseable {
         room.acquire();
         long begin = Math.min(due, System.nanoTime());
         var unused =
-            Loads.putRandom(channel)
+            write
+                .apply(channel)
                 .whenComplete(
                     (answer, failure) -> {
                       room.release();
@@ -90,7 +101,12 @@ final class SteadyWriter implements AutoCloseable {
     }
     Load.await(written, observer);
     synchronized (this) {
-      Window window = new Window(latencies.getValueAtPercentile(99) / 1e6, gapNanos / 1e9, failed);
+      Window window =
+          new Window(
+              latencies.getValueAtPercentile(99) / 1e6,
+              latencies.getMaxValue() / 1e6,
+              gapNanos / 1e9,
+              failed);
       latencies.reset();
       gapNanos = 0;
       failed = 0;

@@ -115,6 +115,16 @@ class BenchMainIT {
         .contains("list, s", "snapshot, p99 of writes, ms", "join, s", "restart, s", "delete, s");
   }
 
+  @Test
+  void measuresCatchingUpUnderUpdatesAndCompactions() {
+    String line =
+        "large --members=3 --keys=1200 --rate=20 --updates=20 --compact-seconds=1 --seconds=1"
+            + " --absent-seconds=2 --only=count,lag,hash";
+    assertThat(figuresOf(line.split(" ")))
+        .contains("count, s", "lag, s", "lag, slowest write, ms", "hash, s")
+        .noneMatch(name -> name.contains("failed"));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -125,7 +135,7 @@ class BenchMainIT {
         "--only=put-1,pit | --only has pit, which is not one of young, put-1,",
         "failover --members=2 | --members is 3 to 7, not 2",
         "rest --seconds=0 | --seconds is 1 to 3600, not 0",
-        "large --only=lost | --only has lost, which is not one of get, list,",
+        "large --only=lost | --only has lost, which is not one of get, count, list,",
         "--unknown | Unknown option: '--unknown'",
         "--etcd=/nowhere/etcd | --etcd: Cannot run program \"/nowhere/etcd\"",
       })
