@@ -129,10 +129,12 @@ final class Layers {
           // Counters of the actors and connections; no core imports them.
           Map.entry("platform.metrics", Set.of("base")),
           Map.entry("platform.heap", Set.of("base", "platform.metrics")),
+          Map.entry("storage.sort", Set.of("base", "platform.files")),
           Map.entry(
               "storage.lmdb",
               Set.of(
                   "base",
+                  "storage.sort",
                   "platform.isolation",
                   "platform.files",
                   "core.mvcc",

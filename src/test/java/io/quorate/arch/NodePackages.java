@@ -24,7 +24,7 @@ final class NodePackages {
           Map.entry("fleet", Set.of()),
           Map.entry("commands", Set.of()),
           Map.entry("datadir", Set.of("config", "store", "integrity")),
-          Map.entry("etcdformat", Set.of("commands", "config", "datadir", "store")),
+          Map.entry("etcdformat", Set.of("commands", "config", "datadir", "integrity", "store")),
           Map.entry("takeover", Set.of("config", "datadir", "etcdformat", "members", "store")),
           Map.entry("store", Set.of("config", "threads")),
           Map.entry("apply", Set.of("config", "threads", "request", "store")),

@@ -11,6 +11,7 @@ import io.quorate.node.store.RestoredStore;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
@@ -90,7 +91,7 @@ public final class SnapshotRestore {
 
   private MemberIdentity restore() throws DataDirException {
     checkEmpty(request.dataDir());
-    try (StoreSource.Opened source = request.source().open(progress)) {
+    try (StoreSource.Opened source = open()) {
       return install(source);
     } catch (BadSnapshotException e) {
       throw new DataDirException(e.getMessage());
@@ -101,6 +102,16 @@ public final class SnapshotRestore {
       throw new DataDirException(
           "cannot write to data directory " + request.dataDir() + ": " + FileErrors.reason(e));
     }
+  }
+
+  /** Opening may verify the whole source, so the space is checked before. */
+  private StoreSource.Opened open() throws IOException {
+    Path existing = request.dataDir().toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    Volume.of(existing).checkRoom(request.source().knownBytes());
+    return request.source().open(progress);
   }
 
   private MemberIdentity install(StoreSource.Opened source) throws IOException, DataDirException {

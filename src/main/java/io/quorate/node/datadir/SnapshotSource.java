@@ -3,6 +3,7 @@ package io.quorate.node.datadir;
 import io.quorate.base.Bytes;
 import io.quorate.node.integrity.StoreVerifier;
 import io.quorate.node.store.InitialStore;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
@@ -21,6 +22,13 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
   /** A file whose rows must be intact. */
   public SnapshotSource(Path path, boolean skipHashCheck) {
     this(path, skipHashCheck, false);
+  }
+
+  @Override
+  public long knownBytes() throws IOException {
+    try (SnapshotFile file = SnapshotFile.open(path)) {
+      return file.storeBytes();
+    }
   }
 
   @Override
@@ -72,6 +80,7 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
 
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
+      Volume.of(dir).checkRoom(file.storeBytes());
       long read = skipHashCheck ? 0 : file.storeBytes();
       Bytes digest =
           file.copyTo(

@@ -30,6 +30,11 @@ public interface StoreSource {
   /** The file or directory. */
   Path path();
 
+  /** The size of the store if that is known before the source is opened, or else 0. */
+  default long knownBytes() throws IOException {
+    return 0;
+  }
+
   /**
    * Opens the source, and checks all that takes little time.
    *

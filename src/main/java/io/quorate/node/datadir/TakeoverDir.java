@@ -1,6 +1,7 @@
 package io.quorate.node.datadir;
 
 import io.quorate.base.FormatVersions;
+import io.quorate.node.integrity.Rebuild;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.ProcessLock;
@@ -138,6 +139,7 @@ public final class TakeoverDir implements AutoCloseable {
   /** Decides for the converted store, durably. */
   public void commit(DataDir.Owner owner) throws IOException {
     lock();
+    Rebuild.markSearched(store());
     IdentityFile.write(work, owner, FormatVersions.DATA_DIR_WITH_REQUESTERS);
     DurableFile.replace(fence, FENCE_TEXT.getBytes(StandardCharsets.UTF_8));
   }

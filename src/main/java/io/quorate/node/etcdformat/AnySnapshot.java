@@ -28,6 +28,11 @@ public record AnySnapshot(Path path, boolean skipHashCheck, boolean skipRowCheck
   }
 
   @Override
+  public long knownBytes() throws IOException {
+    return Compression.of(path).isPresent() ? 0 : plain(path).knownBytes();
+  }
+
+  @Override
   public Opened open(Progress progress) throws IOException {
     Compression compression = Compression.of(path).orElse(null);
     return compression == Compression.GZIP || compression == Compression.ZIP

@@ -6,7 +6,6 @@ import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.Role;
 import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.KvStore;
-import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.ReplicatedLease;
@@ -14,9 +13,15 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.etcdformat.bbolt.BoltCursor;
 import io.quorate.node.etcdformat.bbolt.BoltException;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.node.integrity.Rebuild;
+import io.quorate.node.store.InitialStore;
+import io.quorate.platform.files.Volume;
+import io.quorate.storage.lmdb.NativeLibraries;
+import io.quorate.storage.lmdb.SortedImport;
 import io.quorate.storage.lmdb.StoreBuilder;
 import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +42,9 @@ final class BackendImport {
   /** The most rows of times that are written at once. */
   private static final int BATCH_ROWS_MAX = 20_000;
 
+  /** No store is more than so many times as large as the file that it is imported from. */
+  private static final int GROWTH_MAX = 8;
+
   /**
    * How much of etcd's log a store contains.
    *
@@ -51,26 +59,51 @@ final class BackendImport {
   private final BoltFile file;
   private final StoreBuilder store;
   private final LongConsumer progress;
+  private long copiedBytes;
 
-  /**
-   * @param progress gets the number of bytes copied so far
-   */
-  BackendImport(BoltFile file, StoreBuilder store, LongConsumer progress) {
+  private BackendImport(BoltFile file, StoreBuilder store, LongConsumer progress) {
     this.file = file;
     this.store = store;
     this.progress = progress;
   }
 
   /**
-   * Copies everything, and ends the store.
+   * Copies everything to a new store in {@code dir}.
    *
+   * @param progress gets a number that grows to about the size of the data in {@code file}
    * @throws BoltException if the file is damaged, of a newer version, or written meanwhile
    */
-  void run() throws IOException {
+  static void write(BoltFile file, Path dir, LongConsumer progress) throws IOException {
+    try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
+      new BackendImport(file, builder, progress).run();
+    }
+    Rebuild.markSearched(dir);
+  }
+
+  /**
+   * Refuses a volume without room for the store. Reads all of {@code file} if that is in doubt.
+   *
+   * @param logBytes what entries of the log will add to the store
+   * @param progress gets the number of bytes read so far
+   */
+  static void checkSpace(
+      BoltFile file, long logBytes, Path dir, Volume volume, LongConsumer progress)
+      throws IOException {
+    if (volume.freeBytes() / GROWTH_MAX < file.pagesBytes() + logBytes) {
+      NativeLibraries.load(dir);
+      StoreEstimate estimate = estimate(file, progress);
+      estimate.addOther(logBytes);
+      volume.checkRoom(estimate.fileBytes());
+    }
+  }
+
+  private void run() throws IOException {
     Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
     long compacted = Math.max(finished, compactRevision(meta.get("scheduledCompactRev")));
-    long newest = readRevisions(file, store::add, progress);
+    store.addAll(sink -> readRevisions(file, sink, read -> {}), this::reached);
+    BoltCursor rows = file.bucket("key");
+    long newest = rows.last() ? RevisionKey.decode(rows.key()).main() : 0;
     long revision = Math.max(newest, Math.max(KvStore.FIRST_REVISION, compacted));
     copyTimes();
     copyLeases();
@@ -86,6 +119,11 @@ final class BackendImport {
             0,
             Membership.of(new TreeSet<>())),
         finished);
+  }
+
+  private void reached(long bytes) {
+    copiedBytes = bytes;
+    progress.accept(bytes);
   }
 
   /** Bucket {@code meta}, if {@code file} is a store of a supported version of etcd. */
@@ -139,20 +177,15 @@ final class BackendImport {
     return estimate;
   }
 
-  private interface RevisionSink {
-    void add(MvccKeyValue kv, int sub) throws IOException;
-  }
-
-  /** Reads bucket {@code key}; returns the newest revision. */
-  private static long readRevisions(BoltFile file, RevisionSink sink, LongConsumer progress)
+  /** Reads bucket {@code key}. */
+  private static void readRevisions(BoltFile file, SortedImport.Sink sink, LongConsumer progress)
       throws IOException {
-    long newest = 0;
     long bytes = 0;
     BoltCursor revisions = file.bucket("key");
     while (revisions.next()) {
       RevisionKey revision = RevisionKey.decode(revisions.key());
       Bytes value = revisions.value();
-      newest = revision.main();
+
       // Restoring a snapshot with --bump-revision leaves a revision without a key.
       if (!value.isEmpty()) {
         sink.add(
@@ -161,7 +194,6 @@ final class BackendImport {
       bytes += value.size();
       progress.accept(bytes);
     }
-    return newest;
   }
 
   private void copyTimes() throws IOException {
@@ -217,6 +249,7 @@ final class BackendImport {
           keys.stream()
               .filter(kv -> leases.contains(kv.lease()))
               .forEach(kv -> state.attach(kv.lease(), kv.key()));
+          reached(copiedBytes + keys.size());
           store.add(state.toMemtable());
         });
   }

@@ -3,12 +3,15 @@ package io.quorate.node.etcdformat;
 import io.quorate.base.Bytes;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.platform.files.Compression;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
@@ -32,7 +35,7 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
   public Bytes writeTo(Path dir, StoreSource.Progress progress) throws IOException {
     Path unpacked = dir.resolve(UNPACKED);
     try {
-      unpack(unpacked);
+      unpack(unpacked, progress);
       try (StoreSource.Opened plain = snapshot.plain(unpacked).open(progress)) {
         return plain.writeTo(dir, progress);
       }
@@ -48,11 +51,12 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
     }
   }
 
-  private void unpack(Path to) throws IOException {
+  private void unpack(Path to, StoreSource.Progress progress) throws IOException {
     if (compression == Compression.GZIP) {
       try (InputStream packed = Files.newInputStream(snapshot.path());
           InputStream in = new GZIPInputStream(packed, BUFFER_BYTES)) {
-        Files.copy(in, to);
+        // The format does not tell the size of a large content.
+        copy(in, 0, to, progress);
       }
       return;
     }
@@ -62,7 +66,21 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
       if (files.size() != 1) {
         throw new ZipException("it holds " + files.size() + " files, not one snapshot");
       }
-      Files.copy(archive.getInputStream(files.get(0)), to);
+      copy(archive.getInputStream(files.get(0)), files.get(0).getSize(), to, progress);
+    }
+  }
+
+  private static void copy(InputStream in, long total, Path to, StoreSource.Progress progress)
+      throws IOException {
+    Volume.of(to.resolveSibling("")).checkRoom(total);
+    try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.CREATE_NEW)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      long copied = 0;
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        out.write(buffer, 0, read);
+        copied += read;
+        progress.copied(copied, total);
+      }
     }
   }
 

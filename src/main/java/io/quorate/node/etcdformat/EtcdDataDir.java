@@ -9,12 +9,11 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.bbolt.BoltException;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
-import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
-import io.quorate.storage.lmdb.StoreBuilder;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -130,6 +129,14 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       EtcdMembership membership,
       boolean hasV2Keys)
       implements Opened {
+    /** What an entry of the WAL is assumed to add to the store, as a multiple of its size. */
+    private static final int ENTRY_GROWTH = 4;
+
+    /** What the entries that the store does not contain will add to it. */
+    long logBytes() {
+      return ENTRY_GROWTH * log.unappliedBytes();
+    }
+
     /** The last entry that is certainly committed. */
     long committed() {
       return log.committed(
@@ -143,6 +150,12 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
       long bytes = store.pagesBytes();
+      try {
+        BackendImport.checkSpace(
+            store, logBytes(), dir, Volume.of(dir), read -> progress.copied(read, bytes));
+      } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
+        throw damaged(e);
+      }
       Bytes digest;
       try (SnapshotFile whole = SnapshotFile.open(db)) {
         digest = whole.digest(false, read -> progress.copied(read, 2 * bytes));
@@ -154,9 +167,7 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
     /** Writes the store with the entries up to {@code index} to {@code dir}. */
     void build(Path dir, long index, LongConsumer progress) throws IOException {
       try {
-        try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
-          new BackendImport(store, builder, progress).run();
-        }
+        BackendImport.write(store, dir, progress);
         try (StoppedStore target = StoppedStore.open(dir)) {
           boolean hasSameRules =
               BackendImport.clusterVersionIn(store).equals(ClusterVersion.SUPPORTED.withPatch());
@@ -164,8 +175,12 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
           target.checkpoint();
         }
       } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
-        throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
+        throw damaged(e);
       }
+    }
+
+    private BadSnapshotException damaged(Exception e) {
+      return new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
     }
 
     @Override

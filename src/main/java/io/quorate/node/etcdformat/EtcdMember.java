@@ -27,9 +27,6 @@ public final class EtcdMember implements AutoCloseable {
   /** How often a read is tried while etcd writes, cuts and purges its WAL. */
   private static final int LIVE_ATTEMPTS_MAX = 3;
 
-  /** What an entry of the WAL is assumed to add to the store, as a multiple of its size. */
-  private static final int ENTRY_GROWTH = 4;
-
   private final EtcdDataDir.OpenDir files;
   private final EtcdState state;
   private final boolean isAlone;
@@ -141,7 +138,7 @@ public final class EtcdMember implements AutoCloseable {
    */
   public StoreEstimate estimate(LongConsumer progress) throws IOException {
     StoreEstimate estimate = BackendImport.estimate(files.store(), progress);
-    estimate.addOther(ENTRY_GROWTH * files.log().unappliedBytes());
+    estimate.addOther(files.logBytes());
     return estimate;
   }
 

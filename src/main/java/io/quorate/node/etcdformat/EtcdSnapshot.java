@@ -5,10 +5,9 @@ import io.quorate.base.Bytes;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.bbolt.BoltException;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
-import io.quorate.node.store.InitialStore;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
-import io.quorate.storage.lmdb.StoreBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -35,19 +34,21 @@ public record EtcdSnapshot(Path path, boolean skipHashCheck) implements StoreSou
     }
   }
 
-  /** The file is read twice: first for its digest, and then for its content. */
+  /** The digest is verified before anything is written. */
   private record OpenSnapshot(Path path, SnapshotFile file, BoltFile store, boolean checked)
       implements Opened {
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
       long bytes = file.storeBytes();
-      Bytes digest = file.digest(checked, read -> progress.copied(read, 2 * bytes));
-      try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
-        new BackendImport(store, builder, read -> progress.copied(bytes + read, 2 * bytes)).run();
+      try {
+        BackendImport.checkSpace(
+            store, 0, dir, Volume.of(dir), read -> progress.copied(read, bytes));
+        Bytes digest = file.digest(checked, read -> progress.copied(read, 2 * bytes));
+        BackendImport.write(store, dir, read -> progress.copied(bytes + read, 2 * bytes));
+        return digest;
       } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
         throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());
       }
-      return digest;
     }
 
     @Override

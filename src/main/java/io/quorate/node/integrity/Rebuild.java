@@ -33,6 +33,14 @@ public final class Rebuild {
     DurableFile.replace(storeDir.resolve(REQUESTED), new byte[0]);
   }
 
+  /** Spares the store in {@code storeDir} the search for dropped keys, since it has none. */
+  public static void markSearched(Path storeDir) throws IOException {
+    if (Files.notExists(storeDir.resolve(SEARCHED))) {
+      // Not synced: if it is lost, the search is repeated.
+      Files.createFile(storeDir.resolve(SEARCHED));
+    }
+  }
+
   /**
    * Does what is due for the store {@code disk} in {@code storeDir}, which nothing else uses yet.
    * Damaged revisions end the work, and are left to the scrub.
@@ -63,10 +71,7 @@ public final class Rebuild {
       }
       LOG.atError().addKeyValue("finding", corruption).log("cannot rebuild from the revisions");
     }
-    if (!searched) {
-      // Not synced: if it is lost, the search is repeated.
-      Files.createFile(storeDir.resolve(SEARCHED));
-    }
+    markSearched(storeDir);
     if (requested) {
       DurableFile.remove(storeDir.resolve(REQUESTED));
     }

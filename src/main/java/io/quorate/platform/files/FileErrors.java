@@ -22,6 +22,9 @@ public final class FileErrors {
     if (e instanceof NotDirectoryException) {
       return "not a directory";
     }
+    if (e instanceof Volume.TooSmallException) {
+      return String.valueOf(e.getMessage());
+    }
     String name = e.getClass().getSimpleName();
     if (e instanceof FileSystemException file) {
       return file.getReason() == null

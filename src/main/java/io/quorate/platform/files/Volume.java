@@ -66,4 +66,22 @@ public record Volume(long totalBytes, long freeBytes) {
   public long spareBytes() {
     return freeBytes - reserveBytes();
   }
+
+  /** Refuses work that will write {@code bytes} if they do not fit, and says how much is needed. */
+  public void checkRoom(long bytes) throws TooSmallException {
+    if (bytes > freeBytes) {
+      throw new TooSmallException(bytes, freeBytes);
+    }
+  }
+
+  /** Work has not begun, since its result would not fit. */
+  public static final class TooSmallException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    private TooSmallException(long neededBytes, long freeBytes) {
+      super(
+          "the disk is too small: %s MiB needed and %s MiB free"
+              .formatted(((neededBytes - 1) >> 20) + 1, freeBytes >> 20));
+    }
+  }
 }

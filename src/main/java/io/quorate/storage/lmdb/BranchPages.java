@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.platform.files.Madvise;
+import io.quorate.storage.sort.RowSorter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +83,7 @@ final class BranchPages {
         int middle = (low + high + 1) >>> 1;
         int node = nodeAt(page, middle);
         ByteBuffer first = page.slice(node + NODE_KEY_AT, page.getChar(node + NODE_KEY_BYTES_AT));
-        if (BufferProxies.UNSIGNED.compare(first, key) <= 0) {
+        if (RowSorter.UNSIGNED.compare(first, key) <= 0) {
           low = middle;
         } else {
           high = middle - 1;

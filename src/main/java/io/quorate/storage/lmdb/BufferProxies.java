@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import com.kenai.jffi.MemoryIO;
+import io.quorate.storage.sort.RowSorter;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import jnr.ffi.Pointer;
@@ -14,16 +15,6 @@ import org.lmdbjava.ByteBufferProxy;
  * makes a buffer for each row, which allocates more.
  */
 final class BufferProxies {
-  /** The order of LMDB's keys: byte by byte, each unsigned, a prefix before its extensions. */
-  static final Comparator<ByteBuffer> UNSIGNED =
-      (left, right) -> {
-        int at = left.mismatch(right);
-        return at < 0 || at == left.remaining() || at == right.remaining()
-            ? Integer.compare(left.remaining(), right.remaining())
-            : Byte.compareUnsigned(
-                left.get(left.position() + at), right.get(right.position() + at));
-      };
-
   private static final MemoryIO MEMORY = MemoryIO.getInstance();
 
   private BufferProxies() {}
@@ -78,7 +69,7 @@ final class BufferProxies {
 
     @Override
     protected Comparator<ByteBuffer> getUnsignedComparator() {
-      return UNSIGNED;
+      return RowSorter.UNSIGNED;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.Madvise;
+import io.quorate.storage.sort.RowSorter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -129,31 +130,6 @@ final class LmdbWriter {
     }
   }
 
-  /**
-   * Appends rows in revision order, above all present ones, which do not know yet which rows they
-   * supersede.
-   */
-  void linkRows(Txn<ByteBuffer> txn, List<RevisionRow> rows) {
-    try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
-        Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
-      for (RevisionRow row : rows) {
-        RevisionRow linked = new RevisionRow(row.kv(), row.sub(), newest(txn, row.key()));
-        putKey(txn, keyCursor, linked);
-        putRevision(revCursor, linked);
-      }
-    }
-  }
-
-  private @Nullable Revision newest(Txn<ByteBuffer> txn, Bytes key) {
-    if (LmdbKeys.isLong(key)) {
-      LongKeyTable.LongKeyEntry entry = LongKeyTable.find(generation, txn, key);
-      return entry == null ? null : entry.revision();
-    }
-    ByteBuffer lmdbKey = keys.ofKey(key);
-    ByteBuffer found = generation.keys().get(txn, lmdbKey);
-    return found == null ? null : codec.decode(lmdbKey, found, key, false).revision();
-  }
-
   /** Removes the key of {@code row} if that is its newest row. */
   void removeKey(Txn<ByteBuffer> txn, RevisionRow row) {
     if (LmdbKeys.isLong(row.key())) {
@@ -183,7 +159,7 @@ final class LmdbWriter {
     cursor.put(lmdbKey, encodeKey(lmdbKey, row));
   }
 
-  private ByteBuffer encodeKey(ByteBuffer lmdbKey, RevisionRow row) {
+  ByteBuffer encodeKey(ByteBuffer lmdbKey, RevisionRow row) {
     boolean inline = row.kv().value().size() <= RowCodec.VALUE_INLINE_BYTES_MAX;
     return codec.encode(lmdbKey, row, false, inline && !row.isTombstone());
   }

@@ -13,6 +13,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 
@@ -39,8 +40,6 @@ public final class StoreBuilder implements AutoCloseable {
   private final Path dir;
   private final LmdbGeneration generation;
   private final LmdbWriter writer;
-  private final List<RevisionRow> batch = new ArrayList<>();
-  private long batchBytes;
   private long countedBytes;
 
   /**
@@ -56,30 +55,17 @@ public final class StoreBuilder implements AutoCloseable {
   }
 
   /**
-   * Adds a revision; revisions ascend.
+   * Adds all revisions. Call it at most once, before anything else.
    *
-   * @param sub the position within the transaction, from 0
+   * @param progress gets a number that grows to about the size of their keys and values
    * @throws IOException if the disk is full or fails
    */
-  public void add(MvccKeyValue kv, int sub) throws IOException {
-    RevisionRow row = new RevisionRow(kv, sub, null);
-    batch.add(row);
-    batchBytes += row.countedBytes();
-    countedBytes += row.countedBytes();
-    if (batch.size() == BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
-      flush();
-    }
-  }
-
-  private void flush() throws IOException {
-    write(txn -> writer.linkRows(txn, batch));
-    batch.clear();
-    batchBytes = 0;
+  public void addAll(SortedImport.History history, LongConsumer progress) throws IOException {
+    countedBytes = new SortedImport(generation, this::write, progress).run(history);
   }
 
   /** Passes the newest revision of each key that is not deleted to {@code sink}, without values. */
   public void forEachKey(KeySink sink) throws IOException {
-    flush();
     for (List<MvccKeyValue> keys = keysFrom(Bytes.EMPTY); !keys.isEmpty(); ) {
       sink.take(keys);
       keys = keysFrom(keys.get(keys.size() - 1).key().concat(Bytes.wrap(new byte[1])));
@@ -117,7 +103,6 @@ public final class StoreBuilder implements AutoCloseable {
    *     io.quorate.core.mvcc.KvStore#NEVER_COMPACTED}
    */
   public void finish(StoreMeta state, long finished) throws IOException {
-    flush();
     write(
         txn -> {
           writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(countedBytes));
@@ -134,7 +119,7 @@ public final class StoreBuilder implements AutoCloseable {
     GenerationDirs.makeCurrent(dir, generation.dir());
   }
 
-  private void write(LmdbGeneration.Change<RuntimeException> change) throws IOException {
+  private void write(LmdbGeneration.Change<IOException> change) throws IOException {
     try {
       generation.write(change);
     } catch (DiskFullException e) {

@@ -10,9 +10,9 @@ import java.util.Map;
 /**
  * Predicts the size of the file that a {@link StoreBuilder} writes, in bounded memory.
  *
- * <p>Revisions are appended, so their pages can be counted. Other rows arrive in any order, so
- * their pages are assumed to be half full. Distinct keys are counted in a sample, chosen by their
- * hashes. The {@link NativeLibraries} must be loaded. Not thread-safe.
+ * <p>Revisions and short keys are appended, so their pages are full. Those of other rows are
+ * assumed to be half full. Distinct keys are counted in a sample, chosen by their hashes. The
+ * {@link NativeLibraries} must be loaded. Not thread-safe.
  */
 public final class StoreEstimate {
   /** The sampling error is below one percent. */
@@ -48,6 +48,8 @@ public final class StoreEstimate {
     int fixed = RowCodec.overheadBytes(kv, sub);
     countedBytes += RevisionRow.countedBytes(key, value);
     append((long) fixed + key + value);
+    // The next put of a key links to its tombstone.
+    otherBytes += (kv.isTombstone() ? 2L : kv.version() > 1 ? 1L : 0L) * SortedImport.LINK_BYTES;
 
     Digest digest = new Digest(0);
     digest.add(kv.key());
@@ -55,9 +57,10 @@ public final class StoreEstimate {
     long hash = Long.reverse(digest.value());
     if ((hash & sampleMask) == 0) {
       boolean isInline = value <= RowCodec.VALUE_INLINE_BYTES_MAX && !LmdbKeys.isLong(kv.key());
+      long row = (long) Integer.BYTES + fixed + key + (isInline ? value : 0);
       KeyBytes bytes =
           new KeyBytes(
-              inserted(key, (long) Integer.BYTES + fixed + key + (isInline ? value : 0)),
+              LmdbKeys.isLong(kv.key()) ? inserted(key, row) : appended(key, row),
               kv.lease() == 0 ? 0 : inserted(key, 2L + Long.BYTES + key));
       sample.merge(hash, bytes, KeyBytes::then);
       if (sample.size() > SAMPLE_KEYS_MAX) {
@@ -81,6 +84,12 @@ public final class StoreEstimate {
     }
     freeInPage -= node;
     revisionPages += overflow;
+  }
+
+  /** The share of a small row in a page that has no room for another one. */
+  private static long appended(int keyBytes, long rowBytes) {
+    long node = NODE_BYTES + rowBytes;
+    return withBranches(node * PAGE_BYTES / (PAGE_BYTES - PAGE_HEADER_BYTES - node) + 1, keyBytes);
   }
 
   /** The share of a row in a page that a split has left half full. */

@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.storage.sort.RowSorter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -13,6 +13,7 @@ import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.files.Volume;
 import io.quorate.server.bootstrap.StartMode;
 import io.quorate.server.config.ConfigException;
 import io.quorate.server.config.ConfigResolverTest;
@@ -21,6 +22,7 @@ import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.testkit.Folders;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -31,6 +33,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -88,6 +92,16 @@ class SnapshotRestoreTest {
         .isInstanceOf(DataDirException.class)
         .hasMessageMatching(why);
     assertThat(Files.exists(request.dataDir())).isFalse();
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a sparse file")
+  void refusesASnapshotThatExceedsTheDiskBeforeItReadsIt() throws IOException {
+    long mebibytes = 2 * (Volume.of(temp).freeBytes() >> 20);
+    try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {
+      sparse.setLength(mebibytes << 20);
+    }
+    refused(request(file, "a", 0), ".*too small: " + mebibytes + " MiB needed and \\d+ MiB free");
   }
 
   private static List<String> table(DiskView view, SystemTable table) {

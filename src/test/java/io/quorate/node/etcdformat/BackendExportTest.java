@@ -77,9 +77,13 @@ class BackendExportTest {
   private Path export(long compacted) throws IOException {
     Path store = Files.createDirectory(dir.resolve("store"));
     try (StoreBuilder builder = new StoreBuilder(store, 1L << 30)) {
-      for (MvccKeyValue kv : history) {
-        builder.add(kv, 0);
-      }
+      builder.addAll(
+          sink -> {
+            for (MvccKeyValue kv : history) {
+              sink.add(kv, 0);
+            }
+          },
+          bytes -> {});
       builder.add(state.toMemtable());
       builder.finish(
           new StoreMeta(1, 1, history.size() + 1, compacted, 0, Membership.of(Set.of(1L))), -1);

@@ -18,7 +18,9 @@ import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.datadir.StoreSource;
+import io.quorate.node.etcdformat.bbolt.BoltFile;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
@@ -76,6 +78,26 @@ class EtcdSnapshotTest {
               assertThat(KeyValueHash.of(view, meta.compacted(), revision).hash())
                   .as("hash at revision %d", revision)
                   .isEqualTo(hash.intValue()));
+    }
+  }
+
+  @Test
+  void sparesTheFirstStartItsSearchForDroppedKeys() throws Exception {
+    imported(EtcdFiles.unpack(dir, "3.7.db")).close();
+    assertThat(dir.resolve("store/keys-complete")).exists();
+  }
+
+  @Test
+  void readsTheRowsBeforehandOnlyIfSpaceIsShortAndSaysWhatIsNeeded() throws Exception {
+    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
+    List<Long> read = new ArrayList<>();
+    try (BoltFile file = BoltFile.open(snapshot, Files.size(snapshot))) {
+      BackendImport.checkSpace(file, 0, dir, new Volume(1L << 40, 1L << 30), read::add);
+      assertThat(read).isEmpty();
+      assertThatThrownBy(
+              () -> BackendImport.checkSpace(file, 0, dir, new Volume(1L << 40, 100), read::add))
+          .hasMessage("the disk is too small: 1 MiB needed and 0 MiB free");
+      assertThat(read).isNotEmpty();
     }
   }
 

@@ -104,6 +104,7 @@ class TakeoverTest {
   private static StoreMeta meta(Path root) throws Exception {
     try (DataDir dir = DataDir.open(root);
         LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
+      assertThat(dir.store().resolve("keys-complete")).exists();
       assertThat(dir.owner().orElseThrow().identity().clusterId()).isEqualTo(EtcdDirs.CLUSTER);
       return Objects.requireNonNull(store.meta());
     }

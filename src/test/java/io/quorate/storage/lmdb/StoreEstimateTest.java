@@ -12,6 +12,8 @@ import io.quorate.platform.files.Madvise;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,7 @@ class StoreEstimateTest {
   void sufficesAndExceedsTheFileByAboutAHalfAtMost(
       Order order, int rows, int keyBytes, int valueBytes, int leases) throws IOException {
     Random random = new Random(1);
+    List<MvccKeyValue> history = new ArrayList<>();
     try (StoreBuilder builder = new StoreBuilder(dir, 1L << 30)) {
       StoreEstimate estimate = new StoreEstimate();
       for (long row = 2; row < rows; row++) {
@@ -62,9 +65,10 @@ class StoreEstimateTest {
         Bytes key = Bytes.ofLong(number).concat(Bytes.wrap(new byte[keyBytes - Long.BYTES]));
         long lease = leases == 0 ? 0 : 1 + random.nextInt(leases);
         var kv = new MvccKeyValue(key, row, row, 1, Bytes.wrap(new byte[valueBytes]), lease);
-        builder.add(kv, 0);
+        history.add(kv);
         estimate.add(kv, 0);
       }
+      builder.addAll(SortedImportTest.of(history), bytes -> {});
       builder.forEachKey(
           keys -> {
             ImportedState state = new ImportedState();
@@ -78,7 +82,7 @@ class StoreEstimateTest {
 
       long bytes = Files.size(LmdbStore.file(dir));
       long replacedPages = 2 * StoreBuilder.BATCH_ROWS_MAX * Madvise.PAGE_BYTES;
-      // Ascending keys fill their pages, so they are overestimated most.
+
       assertThat(estimate.fileBytes()).isBetween(bytes, bytes * 152 / 100 + replacedPages);
     }
   }

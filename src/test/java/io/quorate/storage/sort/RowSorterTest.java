@@ -1,4 +1,4 @@
-package io.quorate.storage.lmdb;
+package io.quorate.storage.sort;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.quorate.storage.lmdb;
+package io.quorate.storage.sort;
 
 import io.quorate.base.Bytes;
 import io.quorate.platform.files.SteadyOutput;
@@ -24,7 +24,17 @@ import org.jspecify.annotations.Nullable;
  * sorted runs to a temporary file, and merges them at the end. Of several rows with the same key,
  * the last one stays. Not thread-safe; blocks.
  */
-final class RowSorter implements Closeable {
+public final class RowSorter implements Closeable {
+  /** The order of LMDB's keys: byte by byte, each unsigned, a prefix before its extensions. */
+  public static final Comparator<ByteBuffer> UNSIGNED =
+      (left, right) -> {
+        int at = left.mismatch(right);
+        return at < 0 || at == left.remaining() || at == right.remaining()
+            ? Integer.compare(left.remaining(), right.remaining())
+            : Byte.compareUnsigned(
+                left.get(left.position() + at), right.get(right.position() + at));
+      };
+
   /** The heap that a run takes until it is written, in bytes. */
   private static final int RUN_HEAP_BYTES_MAX = 16 << 20;
 
@@ -41,17 +51,28 @@ final class RowSorter implements Closeable {
   private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
   private final int runHeapBytesMax;
+  private final boolean isPaced;
   private final FileChannel file;
   private final TreeMap<Bytes, Bytes> run = new TreeMap<>();
   private final List<Long> runEnds = new ArrayList<>();
   private long runHeapBytes;
 
   /** A sorter whose file has no name, so that it never outlives the process. */
-  RowSorter(Path dir) throws IOException {
+  public RowSorter(Path dir) throws IOException {
     this(dir, RUN_HEAP_BYTES_MAX);
   }
 
   RowSorter(Path dir, int runHeapBytesMax) throws IOException {
+    this(dir, runHeapBytesMax, true);
+  }
+
+  /** A sorter outside of a running member, so that no log waits for its writes. */
+  public static RowSorter unpaced(Path dir) throws IOException {
+    return new RowSorter(dir, RUN_HEAP_BYTES_MAX, false);
+  }
+
+  private RowSorter(Path dir, int runHeapBytesMax, boolean isPaced) throws IOException {
+    this.isPaced = isPaced;
     this.runHeapBytesMax = runHeapBytesMax;
     this.file =
         FileChannel.open(
@@ -62,7 +83,7 @@ final class RowSorter implements Closeable {
   }
 
   /** Adds a copy of a row. */
-  void add(ByteBuffer key, ByteBuffer value) throws IOException {
+  public void add(ByteBuffer key, ByteBuffer value) throws IOException {
     Bytes added = Bytes.copyOf(value);
     Bytes before = run.put(Bytes.copyOf(key), added);
     runHeapBytes +=
@@ -81,20 +102,29 @@ final class RowSorter implements Closeable {
       Bytes key = row.getKey();
       Bytes value = row.getValue();
       if (out.remaining() < HEADER_BYTES + key.size() + value.size()) {
-        steady.write(out.flip());
+        write(out.flip(), steady);
         out.clear();
       }
       out.putInt(key.size()).putInt(value.size());
       out.put(key.unsafeArray()).put(value.unsafeArray());
     }
-    steady.write(out.flip());
+    write(out.flip(), steady);
     runEnds.add(file.position());
     run.clear();
     runHeapBytes = 0;
   }
 
+  private void write(ByteBuffer bytes, SteadyOutput steady) throws IOException {
+    if (isPaced) {
+      steady.write(bytes);
+    }
+    while (bytes.hasRemaining()) {
+      file.write(bytes);
+    }
+  }
+
   /** All rows in their order. Nothing may be added afterwards. */
-  SortedRows sorted() throws IOException {
+  public SortedRows sorted() throws IOException {
     writeRun();
     return new SortedRows();
   }
@@ -105,7 +135,7 @@ final class RowSorter implements Closeable {
   }
 
   /** The rows of all runs, merged. */
-  final class SortedRows {
+  public final class SortedRows {
     private final PriorityQueue<RunCursor> runs = new PriorityQueue<>(RunCursor.ORDER);
     private @Nullable RunCursor current;
 
@@ -127,7 +157,7 @@ final class RowSorter implements Closeable {
     }
 
     /** Moves to the next row, the first one at the beginning; false if there is none. */
-    boolean next() throws IOException {
+    public boolean next() throws IOException {
       if (current != null) {
         advance(current);
       }
@@ -145,12 +175,12 @@ final class RowSorter implements Closeable {
     }
 
     /** The key of the row, valid until the next call of {@link #next}. */
-    ByteBuffer key() {
+    public ByteBuffer key() {
       return row().key;
     }
 
     /** The value of the row, valid until the next call of {@link #next}. */
-    ByteBuffer value() {
+    public ByteBuffer value() {
       return row().value;
     }
 
@@ -163,7 +193,7 @@ final class RowSorter implements Closeable {
   private static final class RunCursor {
     /** By key; of equal ones, the row of the newest run comes first. */
     static final Comparator<RunCursor> ORDER =
-        Comparator.<RunCursor, ByteBuffer>comparing(cursor -> cursor.key, BufferProxies.UNSIGNED)
+        Comparator.<RunCursor, ByteBuffer>comparing(cursor -> cursor.key, UNSIGNED)
             .thenComparing(cursor -> -cursor.number);
 
     private final FileChannel file;
