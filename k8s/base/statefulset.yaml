@@ -118,14 +118,14 @@ spec:
               containerPort: 2381
             - name: metrics
               containerPort: 2382
-          # /livez passes without a majority, since a restart would not help.
+          # /livez passes without a majority and during a long start, since a restart would not help.
           startupProbe:
             httpGet:
               path: /livez
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 5
-            # Ten minutes, for members that wait to join or replay a long log.
+            # Ten minutes, for members that wait to join.
             failureThreshold: 300
           livenessProbe:
             httpGet:

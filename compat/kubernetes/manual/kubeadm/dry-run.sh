@@ -5,4 +5,5 @@ echo | kubectl -n kube-system run "dry-run-$node" --image "$image" --restart Nev
       | del(.spec | .restartPolicy, .priority, .priorityClassName)
       | .spec.containers[0] |= del(.ports, .startupProbe, .livenessProbe, .readinessProbe) + {
           image: $image, stdin: true, stdinOnce: true,
+          env: (.env + [{name: "QUORATE_PROBES", value: ({startupProbe, livenessProbe} | tojson)}]),
           command: (["sh", "-c", "read attached; exec \"$0\" --dry-run \"$@\""] + .command)}')"

@@ -236,7 +236,7 @@ final class ClientPorts {
    * Where to listen for clients at {@code urls}. As in etcd, URLs with and without TLS may share an
    * address.
    */
-  private static List<HttpServer.Endpoint> endpoints(List<EtcdUrl> urls, TlsContext tls) {
+  static List<HttpServer.Endpoint> endpoints(List<EtcdUrl> urls, TlsContext tls) {
     return urls.stream()
         .collect(Collectors.groupingBy(EtcdUrl::address, LinkedHashMap::new, toList()))
         .entrySet()
@@ -253,7 +253,7 @@ final class ClientPorts {
   }
 
   /** The policy of the client ports. */
-  private static ConnectionPolicy policy(ServerConfig.Connections settings, ConnectionLimit limit) {
+  static ConnectionPolicy policy(ServerConfig.Connections settings, ConnectionLimit limit) {
     return new ConnectionPolicy(
         settings.streamsMax(),
         ConnectionPolicy.FIRST_REQUEST,

@@ -16,6 +16,7 @@ import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.LongWork;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.pekko.PekkoVersions;
 import io.quorate.platform.time.Clock;
@@ -59,6 +60,7 @@ public final class MemberServer implements RunningMember {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final AtomicBoolean stopping = new AtomicBoolean();
   private volatile boolean isPublished;
+  private volatile long appliedAtCheck;
 
   private MemberServer(
       Node node, CallContext callContext, Fleet fleet, Optional<PodLifecycle> pod) {
@@ -94,6 +96,7 @@ public final class MemberServer implements RunningMember {
                     new PodLifecycle(
                         set, api.orElseThrow(), node.state(), node.threads(), node.cluster(), tls));
     MemberServer member = new MemberServer(node, callContext, fleet, pod);
+    request.releasePorts().run();
     try {
       member.ports.bind(request.config(), clients, tls);
     } catch (IOException | IllegalArgumentException e) {
@@ -199,6 +202,10 @@ public final class MemberServer implements RunningMember {
     }
     if (isPublished) {
       updateHealthService();
+    } else if (node.state().status().applied() != appliedAtCheck) {
+      // It replays its log, or catches up.
+      appliedAtCheck = node.state().status().applied();
+      LongWork.OF_PROCESS.advance();
     }
   }
 

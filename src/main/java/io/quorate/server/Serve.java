@@ -13,6 +13,8 @@ import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.takeover.DryRun;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.LongWorkPrinter;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.server.Signals.Signal;
@@ -36,6 +38,7 @@ import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +72,9 @@ public final class Serve {
   private final MemberStarter starter;
   private final ProcessContext context;
   private final ServiceManager serviceManager;
+
+  /** Follows the present start of the member; null at other times. */
+  private @Nullable StartMonitor monitor;
 
   /**
    * The environment of the process.
@@ -151,6 +157,35 @@ public final class Serve {
     if (config.storage().locksMemory()) {
       MemoryLock.lock();
     }
+    beginStart(config, overrides);
+    try {
+      return serve(config, overrides);
+    } finally {
+      endStart();
+    }
+  }
+
+  private void beginStart(ServerConfig config, Config overrides) {
+    monitor =
+        new StartMonitor(
+            LongWork.OF_PROCESS,
+            new StartingPorts(config, overrides),
+            serviceManager::extendTimeout);
+    monitor.start();
+  }
+
+  private void releasePorts() {
+    Objects.requireNonNull(monitor).releasePorts();
+  }
+
+  private void endStart() {
+    if (monitor != null) {
+      monitor.close();
+      monitor = null;
+    }
+  }
+
+  private ExitStatus serve(ServerConfig config, Config overrides) throws StartException {
     if (TakeoverDir.isDue(config.dataDir())) {
       try {
         TakeoverStart.run(config, overrides, context.stop());
@@ -165,7 +200,9 @@ public final class Serve {
     try (DataDir dataDir = DataDir.open(config.dataDir())) {
       StartMode mode = StartMode.of(config, dataDir);
       logStart(config, mode);
-      return serve(new MemberStarter.Request(config, mode, dataDir, context.stop(), overrides));
+      return serve(
+          new MemberStarter.Request(
+              config, mode, dataDir, context.stop(), overrides, this::releasePorts));
     } finally {
       LOG.debug("ended");
     }
@@ -175,10 +212,11 @@ public final class Serve {
   private ExitStatus dryRun(GivenFlags given) {
     Config overrides = ApplicationConf.load();
     CompletableFuture<DryRun> run =
-        Daemons.call(
-            "quorate-dry-run", () -> TakeoverStart.dryRun(given, context.workingDir(), overrides));
-    if (CompletableFuture.anyOf(run, context.stop().toCompletableFuture()).join()
-        instanceof Signal) {
+        Daemons.call("quorate-dry-run", () -> TakeoverStart.dryRun(given, context, overrides));
+    Runnable endProgress = LongWorkPrinter.start(context.err()::println);
+    Object end = CompletableFuture.anyOf(run, context.stop().toCompletableFuture()).join();
+    endProgress.run();
+    if (end instanceof Signal) {
       return ExitStatus.exit(1);
     }
     run.join().report().forEach(context.out()::println);
@@ -226,6 +264,7 @@ public final class Serve {
         LOG.atWarn().addKeyValue("error", gone.getMessage()).log("server error");
       }
       stop(member, RESTART_STOP_MILLIS_MAX);
+      beginStart(request.config(), request.overrides());
       request = restartRequest(request, (Throwable) cause);
     }
   }
@@ -245,6 +284,7 @@ public final class Serve {
                         member.clientAddresses().stream().map(Serve::text).toList())
                     .log("ready to serve client requests"));
     CompletableFuture.anyOf(member.ready().toCompletableFuture(), end).join();
+    endStart();
     if (!end.isDone()) {
       serviceManager.ready();
     }
@@ -314,7 +354,12 @@ public final class Serve {
       mode = join.after(former.get().identity().memberId());
     }
     return new MemberStarter.Request(
-        config, mode, request.dataDir(), request.stop(), request.overrides());
+        config,
+        mode,
+        request.dataDir(),
+        request.stop(),
+        request.overrides(),
+        request.releasePorts());
   }
 
   private static boolean mayBeReplaced(ServerConfig config) {

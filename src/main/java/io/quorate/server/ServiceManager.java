@@ -4,6 +4,7 @@ import io.quorate.platform.files.UnixDatagrams;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import org.slf4j.Logger;
 
@@ -27,6 +28,14 @@ final class ServiceManager {
     send("READY=1");
   }
 
+  /** The start has made progress, and must not be ended within {@code time}. */
+  void extendTimeout(Duration time) {
+    // A failure is reported when the member is ready, instead of every second.
+    if (!socket.isEmpty()) {
+      trySend("EXTEND_TIMEOUT_USEC=" + time.toMillis() * 1_000);
+    }
+  }
+
   /** The member has begun to stop. */
   void stopping() {
     send("STOPPING=1");
@@ -36,16 +45,11 @@ final class ServiceManager {
     if (socket.isEmpty()) {
       return;
     }
-    try {
-      String refused = trySend(state);
-      if (refused.isEmpty()) {
-        LOG.atDebug().addKeyValue("state", state).log("notified the service manager");
-      } else {
-        warn(state, refused);
-      }
-    } catch (RuntimeException | LinkageError e) {
-      // Without the native library the member serves nevertheless.
-      warn(state, e.toString());
+    String refused = trySend(state);
+    if (refused.isEmpty()) {
+      LOG.atDebug().addKeyValue("state", state).log("notified the service manager");
+    } else {
+      warn(state, refused);
     }
   }
 
@@ -64,6 +68,9 @@ final class ServiceManager {
       return "";
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
+    } catch (RuntimeException | LinkageError e) {
+      // Without the native library the member serves nevertheless.
+      return e.toString();
     }
   }
 }

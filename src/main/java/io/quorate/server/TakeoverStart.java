@@ -9,7 +9,9 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
 import io.quorate.node.takeover.DryRun;
+import io.quorate.node.takeover.StartLimit;
 import io.quorate.node.takeover.Takeover;
+import io.quorate.platform.process.HostCommand;
 import io.quorate.server.config.GivenFlags;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsFlags;
@@ -20,7 +22,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 /** Runs a {@link Takeover} or its {@link DryRun} with the flags of a member. */
 final class TakeoverStart {
   private static final long LOG_MILLIS_MAX = 10_000;
+  private static final Duration SYSTEMCTL_MAX = Duration.ofSeconds(10);
 
   private final ServerConfig config;
   private final boolean isDryRun;
@@ -48,7 +51,7 @@ final class TakeoverStart {
   }
 
   /** Logged warnings become part of the report, since the log outputs still belong to etcd. */
-  static DryRun dryRun(GivenFlags given, Path workingDir, Config overrides) {
+  static DryRun dryRun(GivenFlags given, Serve.ProcessContext context, Config overrides) {
     ByteArrayOutputStream log = new ByteArrayOutputStream();
     Logs.configure(
         new ServerConfig.Logging(ServerConfig.LogLevel.WARN, ServerConfig.LogFormat.JSON), log);
@@ -58,13 +61,16 @@ final class TakeoverStart {
         problem -> run.addObstacle("correct or remove a setting: " + problem.getMessage());
     given.problems().forEach(invalid);
     try {
-      LogOutputs.checkWritable(given.resolver().logging(), workingDir);
+      LogOutputs.checkWritable(given.resolver().logging(), context.workingDir());
     } catch (StartException e) {
       invalid.accept(e);
     }
     try {
       TakeoverStart start = new TakeoverStart(given.resolver().resolve(), true);
-      run.inspect(start.settings(overrides), start.checks());
+      run.inspect(
+          start.settings(overrides),
+          start.checks(),
+          StartLimit.find(context.env(), line -> HostCommand.run(SYSTEMCTL_MAX, line)));
     } catch (StartException e) {
       invalid.accept(e);
     }

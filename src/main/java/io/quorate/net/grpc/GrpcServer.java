@@ -38,12 +38,41 @@ public final class GrpcServer {
       GrpcLimits limits,
       ClientConnections clients)
       throws IOException {
+    return bind(system, at, methods, routes, newState(system, limits), clients);
+  }
+
+  /** Listens for {@code routes} alone. It is withdrawn, and refuses the calls of tools, too. */
+  public static GrpcServer bindWithdrawn(
+      ActorSystem system,
+      HttpServer.Endpoint at,
+      HttpRoutes routes,
+      GrpcLimits limits,
+      ClientConnections clients)
+      throws IOException {
+    RequestDispatcher.ServerState shared = newState(system, limits);
+    shared.isWithdrawn = true;
+    shared.stopAccepting();
+    return bind(system, at, MethodTable.builder().build(), routes, shared, clients);
+  }
+
+  private static RequestDispatcher.ServerState newState(ActorSystem system, GrpcLimits limits) {
     Duration sweep = Duration.ofMillis(PendingCalls.SWEEP_MILLIS);
     PendingCalls pending =
         new PendingCalls(task -> system.scheduler().scheduleOnce(sweep, task, system.dispatcher()));
-    RequestDispatcher.ServerState shared = new RequestDispatcher.ServerState(limits, pending);
+    return new RequestDispatcher.ServerState(limits, pending);
+  }
+
+  private static GrpcServer bind(
+      ActorSystem system,
+      HttpServer.Endpoint at,
+      MethodTable methods,
+      HttpRoutes routes,
+      RequestDispatcher.ServerState shared,
+      ClientConnections clients)
+      throws IOException {
     RequestDispatcher dispatcher = new RequestDispatcher(methods, routes, shared);
-    HttpServer server = HttpServer.bind(system, at, dispatcher, limits.connections(), clients);
+    HttpServer server =
+        HttpServer.bind(system, at, dispatcher, shared.limits().connections(), clients);
     return new GrpcServer(server, shared, system);
   }
 

@@ -8,6 +8,7 @@ import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.LongConsumer;
 
 /**
  * A snapshot file of Quorate.
@@ -37,11 +38,12 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     try {
       file.checkRestorable(skipHashCheck);
       // Damaged pages can crash LMDB: so it comes after the hash, and before anything is written.
+      long total = passes() * file.storeBytes();
       if (!skipHashCheck) {
-        file.verify(bytes -> progress.copied(bytes, 2 * file.storeBytes()));
+        file.verify(bytes -> progress.copied(bytes, total));
       }
       if (!skipRowCheck && !skipHashCheck) {
-        file.verifyRows();
+        file.verifyRows(bytes -> progress.copied(file.storeBytes() + bytes, total));
       }
       return new OpenSnapshot(file);
     } catch (IOException | RuntimeException e) {
@@ -50,10 +52,15 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     }
   }
 
+  /** How often the store is read: for its hash, for its rows, and for the copy. */
+  private int passes() {
+    return (skipHashCheck ? 0 : 1) + (skipRowCheck ? 0 : 1) + 1;
+  }
+
   /** Checks a store that no hash vouches for, in a process that its pages may crash. */
-  private void checkCopy(SnapshotFile file, Path store) throws IOException {
+  private void checkCopy(SnapshotFile file, Path store, LongConsumer percent) throws IOException {
     StoreVerifier.Damage damage =
-        StoreVerifier.verifyCopy(store, InitialStore.MAP_BYTES).orElse(null);
+        StoreVerifier.verifyCopy(store, InitialStore.MAP_BYTES, percent).orElse(null);
     try {
       if (damage == null || damage.kind() != StoreVerifier.Kind.CRASH) {
         // Refuses a file without the metadata of a store.
@@ -81,14 +88,15 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
       Volume.of(dir).checkRoom(file.storeBytes());
-      long read = skipHashCheck ? 0 : file.storeBytes();
+      long total = passes() * file.storeBytes();
+      long read = skipHashCheck ? 0 : total - file.storeBytes();
       Bytes digest =
-          file.copyTo(
-              dir,
-              !skipHashCheck,
-              bytes -> progress.copied(read + bytes, read + file.storeBytes()));
+          file.copyTo(dir, !skipHashCheck, bytes -> progress.copied(read + bytes, total));
       if (skipHashCheck && !skipRowCheck) {
-        checkCopy(file, dir);
+        checkCopy(
+            file,
+            dir,
+            percent -> progress.copied(file.storeBytes() * (100 + percent) / 100, total));
       }
       return digest;
     }

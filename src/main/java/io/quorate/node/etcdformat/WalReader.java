@@ -2,6 +2,7 @@ package io.quorate.node.etcdformat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
+import io.quorate.platform.log.LongWork;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -45,6 +46,7 @@ final class WalReader implements AutoCloseable {
   private static final int PADDING_MASK = 7;
 
   private final Deque<Path> files;
+  private final int fileCount;
   private final FileChannel last;
   private Path file;
   private InputStream in;
@@ -62,6 +64,7 @@ final class WalReader implements AutoCloseable {
    */
   WalReader(List<Path> files, FileChannel last) throws IOException {
     this.files = new ArrayDeque<>(files);
+    this.fileCount = files.size();
     this.last = last;
     this.file = this.files.remove();
     this.size = Files.size(file);
@@ -110,6 +113,7 @@ final class WalReader implements AutoCloseable {
   }
 
   private void openNext() throws IOException {
+    LongWork.OF_PROCESS.report("reading etcd's WAL", fileCount - files.size(), fileCount);
     in.close();
     file = files.remove();
     size = Files.size(file);

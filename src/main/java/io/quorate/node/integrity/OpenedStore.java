@@ -79,7 +79,7 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
       return null;
     }
     LOG.atWarn().addKeyValue("reason", suspect.get()).log("verifying the store before it is used");
-    StoreVerifier.Damage damage = StoreVerifier.verify(dir, InitialStore.MAP_BYTES).orElse(null);
+    StoreVerifier.Damage damage = StoreVerifier.resume(dir, InitialStore.MAP_BYTES).orElse(null);
     Quarantine found = null;
     if (damage == null) {
       LOG.info("the store is intact");

@@ -1,5 +1,6 @@
 package io.quorate.node.integrity;
 
+import io.quorate.base.Bookmark;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
@@ -16,7 +17,9 @@ final class StoreCopyCheck {
   private StoreCopyCheck() {}
 
   /** The first contradiction among the rows; empty if there is none. */
-  static Optional<String> contradiction(StoreMeta meta, DiskView view) {
+  static Optional<String> contradiction(StoreMeta meta, DiskView view, Bookmark bookmark) {
+    // The check of a copy is never resumed, so it only shows that it advances.
+    bookmark.beginScan();
     Revision last = Revision.START;
     try (DiskView.RevisionCursor cursor = view.revisions(0)) {
       while (cursor.next()) {
@@ -25,6 +28,7 @@ final class StoreCopyCheck {
           return Optional.of("revision " + next + " follows " + last);
         }
         last = next;
+        bookmark.reached(last.main(), meta.revision(), Bytes.EMPTY);
       }
     }
     long end = Math.max(last.main(), Math.max(meta.compacted(), KvStore.FIRST_REVISION));
@@ -32,6 +36,7 @@ final class StoreCopyCheck {
     if (end < meta.revision() || end > meta.revision() + 1) {
       return Optional.of("it is at revision " + meta.revision() + ", but its rows end at " + end);
     }
+    bookmark.beginScan();
     Bytes before = Bytes.EMPTY;
     try (DiskView.KeyCursor cursor = view.keys(Bytes.EMPTY, null)) {
       while (cursor.next()) {
@@ -40,6 +45,7 @@ final class StoreCopyCheck {
           return Optional.of("key " + row.key() + " at revision " + row.main() + " is misplaced");
         }
         before = row.key();
+        bookmark.reached(0, 0, before);
       }
     }
     return Optional.empty();

@@ -13,6 +13,7 @@ import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.LongWork;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import io.quorate.storage.lmdb.StoreImports;
@@ -189,6 +190,7 @@ public final class SnapshotReceiver {
             .addKeyValue("resumed-after", header.resumed())
             .log("started receiving a snapshot");
       } else if (meter != null && meter.isDue(now)) {
+        LongWork.OF_PROCESS.advance();
         meter
             .progress(line(), into.countedBytes(), into.totalBytes(), now)
             .log(allRows ? "indexing a received snapshot" : "receiving a snapshot");

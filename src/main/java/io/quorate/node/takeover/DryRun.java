@@ -13,21 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
 
 /**
  * Reports beside a running etcd whether a {@link Takeover} would succeed: the result of its {@link
  * Inspection}, and whether the other members are ready for it. Not thread-safe; blocks.
  */
 public final class DryRun {
-  /** The start of the members, their handshakes and the first election. */
-  private static final double FIXED_SECONDS = 8;
-
-  /** The takeover's inspection and conversion, as a multiple of the time of this inspection. */
-  private static final double CONVERSION_FACTOR = 3;
-
-  /** The assumed throughput of the disks and the network. */
-  private static final int MEGABYTES_PER_SECOND = 100;
-
   private final List<String> facts = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
@@ -44,7 +37,8 @@ public final class DryRun {
   }
 
   /** Inspects the member and its cluster. */
-  public void inspect(Takeover.Settings settings, List<Takeover.Check> ofFlags) {
+  public void inspect(
+      Takeover.Settings settings, List<Takeover.Check> ofFlags, Optional<StartLimit> limit) {
     Path root = settings.dataDir();
     try (TakeoverDir dir = new TakeoverDir(root, settings.walDir())) {
       if (DataDirLayout.isInitialized(root) || dir.isCommitted()) {
@@ -54,14 +48,14 @@ public final class DryRun {
       }
       long begin = System.nanoTime();
       try (Inspection inspection = new Inspection(settings, dir, ofFlags, true)) {
-        inspection.checkSize(bytes -> {});
+        inspection.checkSize(() -> {});
         Duration reading = Duration.ofNanos(System.nanoTime() - begin);
         warnings.addAll(inspection.warnings());
         obstacles.addAll(inspection.obstacles());
         if (inspection.etcd().isPresent()) {
           EtcdState state = inspection.etcd().get().state();
-          describe(state, inspection, reading);
-          checkCluster(state, settings);
+          checkTime(describe(state, inspection, reading), limit);
+          checkCluster(state, inspection.etcd().get().storeBytes(), settings);
         }
       }
     } catch (IOException e) {
@@ -69,7 +63,8 @@ public final class DryRun {
     }
   }
 
-  private void describe(EtcdState state, Inspection inspection, Duration reading) {
+  /** Returns the expected downtime, in seconds. */
+  private long describe(EtcdState state, Inspection inspection, Duration reading) {
     facts.add(
         "Cluster " + MemberIdentity.hex(state.clusterId()) + " at revision " + state.revision());
     for (ClusterMember member : state.members()) {
@@ -83,26 +78,43 @@ public final class DryRun {
     if (inspection.spaces().size() > 1) {
       facts.add("  If both are on one file system, the first amount suffices.");
     }
-    // One member writes the store, and then sends it to each of the others.
-    double megabytes = inspection.storeBytes() / 1e6 * state.members().size();
-    double seconds =
-        FIXED_SECONDS
-            + CONVERSION_FACTOR * reading.toMillis() / 1e3
-            + megabytes / MEGABYTES_PER_SECOND;
+    Downtime downtime =
+        new Downtime(reading, inspection.rows(), inspection.storeBytes(), state.members().size());
+    Inspection.Space space = inspection.spaces().stream().findFirst().orElse(null);
+    OptionalDouble measured =
+        space == null || space.obstacle().isPresent()
+            ? OptionalDouble.empty()
+            : downtime.measureDisk(space.dir());
+    measured.ifPresent(speed -> facts.add("Disk speed: " + Math.round(speed / 1e6) + " MB/s"));
+    long seconds = downtime.seconds(measured.orElse(Downtime.ASSUMED_SPEED));
     facts.add(
         "Expected downtime: about "
-            + Math.round(seconds)
+            + seconds
             + " s, plus the time from stopping etcd to starting the last member");
     unknown.add(
-        "the speed of the disks and the network; the estimate assumes "
-            + MEGABYTES_PER_SECOND
+        "the speed of the network"
+            + (measured.isPresent() ? "" : " and the disk")
+            + "; the estimate assumes "
+            + Math.round(Downtime.ASSUMED_SPEED / 1e6)
             + " MB/s");
     unknown.add("how long the restart takes; a kubelet without its API needs about two minutes");
-    unknown.add("the memory limit, start timeout, probes and hooks of the service or pod");
+    unknown.add("the memory limit and the hooks of the service or pod");
     unknown.add("later changes, and the requests in flight if etcd does not stop gracefully");
+    return seconds;
   }
 
-  private void checkCluster(EtcdState state, Takeover.Settings settings) {
+  private void checkTime(long expectedSeconds, Optional<StartLimit> limit) {
+    if (limit.isEmpty()) {
+      unknown.add(
+          "the time limit for the start: systemd's TimeoutStartSec, or the failureThreshold"
+              + " of a startup probe that does not ask /livez");
+      return;
+    }
+    facts.add("Time limit: " + limit.get().describe());
+    limit.get().obstacle(expectedSeconds).ifPresent(obstacles::add);
+  }
+
+  private void checkCluster(EtcdState state, long etcdBytes, Takeover.Settings settings) {
     if (state.members().size() == 1) {
       return;
     }
@@ -115,7 +127,7 @@ public final class DryRun {
     } else {
       try {
         TlsContext tls = settings.peers().open().tls();
-        List<String> found = RunningEtcd.check(state, tls);
+        List<String> found = RunningEtcd.check(state, etcdBytes, tls);
         obstacles.addAll(found);
         if (found.isEmpty()) {
           facts.add("All members respond, and their hashes are equal.");

@@ -11,6 +11,7 @@ import io.quorate.node.etcdformat.EtcdMember;
 import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
+import io.quorate.platform.log.LongWork;
 import io.quorate.storage.lmdb.NativeLibraries;
 import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +88,7 @@ final class Inspection implements AutoCloseable {
   private final List<Space> spaces = new ArrayList<>();
   private @Nullable EtcdMember etcd;
   private long storeBytes;
+  private long rows;
   private boolean hasNoSpaceAlarm;
 
   /**
@@ -99,6 +100,8 @@ final class Inspection implements AutoCloseable {
       Takeover.Settings settings, TakeoverDir dir, List<Takeover.Check> ofFlags, boolean isLive) {
     this.settings = settings;
     this.dir = dir;
+    // These try the ports, at which a long inspection answers probes.
+    ofFlags.forEach(this::attempt);
     attempt(
         () -> {
           EtcdMember opened =
@@ -121,7 +124,6 @@ final class Inspection implements AutoCloseable {
           NodeSettings.Peers peers = settings.peers().open();
           etcd().ifPresent(member -> checkPeerUrls(member.state(), peers));
         });
-    ofFlags.forEach(this::attempt);
   }
 
   private void attempt(Takeover.Check check) {
@@ -202,19 +204,25 @@ final class Inspection implements AutoCloseable {
   /**
    * Reads all data, and compares its converted size with the disks and the quota.
    *
-   * @param progress gets the number of bytes read so far
+   * @param eachRow may end the check with a {@link CancellationException}
    */
-  void checkSize(LongConsumer progress) {
-    etcd().ifPresent(member -> attempt(() -> checkSize(member, progress)));
+  void checkSize(Runnable eachRow) {
+    etcd().ifPresent(member -> attempt(() -> checkSize(member, eachRow)));
   }
 
-  private void checkSize(EtcdMember member, LongConsumer progress) throws IOException {
+  private void checkSize(EtcdMember member, Runnable eachRow) throws IOException {
     // Other members may have committed a prepared store, so it must not be refused now.
     if (PreparedStore.statusIn(dir, member.state()).prepared().isPresent()) {
       return;
     }
     NativeLibraries.load(settings.dataDir());
-    StoreEstimate estimate = member.estimate(progress);
+    StoreEstimate estimate =
+        member.estimate(
+            bytes -> {
+              rows++;
+              eachRow.run();
+              LongWork.OF_PROCESS.report("inspecting etcd's data", bytes, member.storeBytes());
+            });
     storeBytes = estimate.fileBytes();
     spaces.add(
         Space.of(settings.dataDir().resolve(DataDirLayout.MEMBER), storeBytes, dir.storeBytes()));
@@ -252,6 +260,11 @@ final class Inspection implements AutoCloseable {
   /** The predicted size of the converted store. */
   long storeBytes() {
     return storeBytes;
+  }
+
+  /** The number of revisions. */
+  long rows() {
+    return rows;
   }
 
   List<String> warnings() {

@@ -11,6 +11,7 @@ import io.quorate.node.takeover.PeerStatus.Store;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.SteadyOutput;
+import io.quorate.platform.log.LongWork;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -111,6 +112,7 @@ final class PreparedStore {
     CRC32C checksum = new CRC32C();
     for (long offset = 0; offset < bytes; offset += CHUNK_BYTES) {
       checksum.update(read(offset));
+      LongWork.OF_PROCESS.report("reading the converted store", offset, bytes);
     }
     return new Store(incarnation, last, bytes, checksum.getValue());
   }

@@ -6,6 +6,7 @@ import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerUrl;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.etcdformat.EtcdState;
+import io.quorate.platform.log.LongWork;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,7 +27,10 @@ import java.util.stream.Collectors;
  */
 final class RunningEtcd {
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(10);
-  private static final Duration HASH_WITHIN = Duration.ofMinutes(5);
+
+  /** etcd shows no progress of a hash. It is stuck if it reads less than this in a second. */
+  private static final long HASH_BYTES_MIN = 1 << 20;
+
   private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
   private static final int HASH_ROUNDS_MAX = 5;
   private static final int RESPONSE_BYTES_MAX = 1 << 20;
@@ -39,12 +43,14 @@ final class RunningEtcd {
   private record Hash(long revision, long compacted, long value) {}
 
   private final TlsContext tls;
+  private final Duration hashWithin;
   private final List<String> obstacles = new ArrayList<>();
 
   /** The errors of the members that do not respond. */
   private final List<String> silent = new ArrayList<>();
 
-  private RunningEtcd(TlsContext tls) {
+  private RunningEtcd(TlsContext tls, long storeBytes) {
+    this.hashWithin = LongWork.STUCK_AFTER.plusSeconds(storeBytes / HASH_BYTES_MIN);
     this.tls = tls;
   }
 
@@ -55,8 +61,8 @@ final class RunningEtcd {
   }
 
   /** The obstacles, each in one line with its remedy. */
-  static List<String> check(EtcdState state, TlsContext tls) {
-    RunningEtcd cluster = new RunningEtcd(tls);
+  static List<String> check(EtcdState state, long storeBytes, TlsContext tls) {
+    RunningEtcd cluster = new RunningEtcd(tls, storeBytes);
     cluster.compareHashes(
         state.members().stream().filter(member -> cluster.agrees(member, state)).toList(),
         state.revision());
@@ -108,6 +114,7 @@ final class RunningEtcd {
       Map<ClusterMember, Hash> hashes = new LinkedHashMap<>();
       try {
         for (ClusterMember member : members) {
+          LongWork.OF_PROCESS.report("comparing the hashes", hashes.size(), members.size());
           hashes.put(member, hash(member, revision));
         }
         if (areEqual(hashes, Hash::revision) && areEqual(hashes, Hash::compacted)) {
@@ -146,7 +153,7 @@ final class RunningEtcd {
   }
 
   private Hash hash(ClusterMember member, long revision) throws IOException {
-    JsonNode hash = get(member, "/members/hashkv", "{\"revision\":" + revision + "}", HASH_WITHIN);
+    JsonNode hash = get(member, "/members/hashkv", "{\"revision\":" + revision + "}", hashWithin);
     return new Hash(
         revision == CURRENT ? hash.at("/header/revision").asLong() : revision,
         hash.path("compact_revision").asLong(),

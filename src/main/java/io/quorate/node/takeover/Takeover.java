@@ -13,11 +13,13 @@ import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.LongWork;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +39,7 @@ public final class Takeover {
   private static final Duration LINGER = ASK_EVERY.multipliedBy(3);
 
   /** How much is converted between two checks of the free space. */
-  private static final long SPACE_CHECK_BYTES = 16 << 20;
+  private static final long SPACE_CHECK_BYTES = 4 << 20;
 
   private static final Logger LOG = FieldLogger.of(Takeover.class);
 
@@ -73,8 +75,7 @@ public final class Takeover {
 
   private final Settings settings;
   private final CompletionStage<?> stop;
-  private String logged = "";
-  private long loggedNanos;
+  private long loggedNanos = System.nanoTime() - LOG_EVERY.toNanos();
   private long checkedStep;
 
   private Takeover(Settings settings, CompletionStage<?> stop) {
@@ -112,7 +113,7 @@ public final class Takeover {
   private void prepareAndCommit(TakeoverDir dir, List<Check> ofFlags)
       throws IOException, StartException {
     try (Inspection inspection = new Inspection(settings, dir, ofFlags, false)) {
-      inspection.checkSize(bytes -> checkStop());
+      inspection.checkSize(this::checkStop);
       inspection
           .warnings()
           .forEach(
@@ -152,7 +153,8 @@ public final class Takeover {
   /** Returns whether to commit. */
   private boolean step(PreparedStore store, TakeoverPeers peers, long etcdBytes)
       throws IOException {
-    NextStep next = NextStep.of(store.status(), peers.statuses());
+    Map<Long, PeerStatus> statuses = peers.statuses();
+    NextStep next = NextStep.of(store.status(), statuses);
     checkStop();
     if (next instanceof NextStep.Refuse refuse) {
       throw new IOException(refuse.reason());
@@ -165,10 +167,9 @@ public final class Takeover {
             progress("copying the converted store", offset, copy.store().bytes());
             return peers.chunk(copy.from(), copy.store().incarnation(), offset);
           });
-    } else if (next instanceof NextStep.Wait wait && isTimeToLog("waiting")) {
-      LOG.atWarn()
-          .addKeyValue("reason", wait.reason())
-          .log("waiting to take over from etcd; the files of this member are unchanged");
+    } else if (next instanceof NextStep.Wait wait) {
+      await(
+          wait.reason(), statuses.values().stream().allMatch(PeerStatus.Pending.class::isInstance));
     }
     return next instanceof NextStep.Commit;
   }
@@ -179,19 +180,24 @@ public final class Takeover {
       checkedStep = bytes / SPACE_CHECK_BYTES;
       checkSpace();
     }
-    if (isTimeToLog(message)) {
-      LOG.atInfo().addKeyValue("bytes", bytes).addKeyValue("total-bytes", total).log(message);
-    }
+    LongWork.OF_PROCESS.report(message, bytes, total);
   }
 
-  private boolean isTimeToLog(String activity) {
-    long now = System.nanoTime();
-    if (activity.equals(logged) && now - loggedNanos < LOG_EVERY.toNanos()) {
-      return false;
+  /**
+   * @param areAllPresent then another member works, and is ended if it gets stuck
+   */
+  private void await(String reason, boolean areAllPresent) {
+    if (areAllPresent) {
+      LongWork.OF_PROCESS.advance();
+    } else {
+      LongWork.OF_PROCESS.await();
     }
-    logged = activity;
-    loggedNanos = now;
-    return true;
+    if (System.nanoTime() - loggedNanos >= LOG_EVERY.toNanos()) {
+      loggedNanos = System.nanoTime();
+      LOG.atWarn()
+          .addKeyValue("reason", reason)
+          .log("waiting to take over from etcd; the files of this member are unchanged");
+    }
   }
 
   private void checkStop() {

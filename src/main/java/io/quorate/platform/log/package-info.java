@@ -1,4 +1,6 @@
-/** Loggers whose fields reach every log, whoever has configured it. */
+/**
+ * Loggers whose fields reach every log, whoever has configured it, and the progress of long work.
+ */
 @NullMarked
 package io.quorate.platform.log;
 

@@ -20,13 +20,25 @@ public interface MemberStarter {
    * @param dataDir its locked data directory; the caller closes it after the member has stopped
    * @param stop completes when the member has to stop, possibly during the start
    * @param overrides settings that override the defaults of its actor systems
+   * @param releasePorts runs before the member binds its client and metrics ports
    */
   record Request(
       ServerConfig config,
       StartMode startMode,
       DataDir dataDir,
       CompletionStage<?> stop,
-      Config overrides) {}
+      Config overrides,
+      Runnable releasePorts) {
+    /** A start whose ports nothing else uses. */
+    public Request(
+        ServerConfig config,
+        StartMode startMode,
+        DataDir dataDir,
+        CompletionStage<?> stop,
+        Config overrides) {
+      this(config, startMode, dataDir, stop, overrides, () -> {});
+    }
+  }
 
   /**
    * Writes the identity to a new data directory (see {@link StartMode}), binds the ports and starts

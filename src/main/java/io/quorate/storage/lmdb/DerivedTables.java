@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.AttachedKeys;
+import io.quorate.platform.log.LongWork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,7 @@ public final class DerivedTables {
   /** Passes the {@code selected} rows up to revision {@code last} on, while no view is open. */
   private void forEachBatch(
       long last, BiPredicate<DiskView, RevisionRow> selected, Consumer<List<RevisionRow>> action) {
+    long end = Math.min(last, store.meta() == null ? 0 : store.meta().revision());
     Revision reached = Revision.START;
     boolean more = true;
     while (more) {
@@ -140,6 +142,7 @@ public final class DerivedTables {
           if (more) {
             RevisionRow row = cursor.row();
             reached = row.revision();
+            LongWork.OF_PROCESS.report("checking the keys against the revisions", row.main(), end);
             if (selected.test(view, row)) {
               batch.add(row);
               bytes += row.countedBytes();
@@ -172,6 +175,7 @@ public final class DerivedTables {
                   at && removed[0] < BATCH_ROWS_MAX;
                   at = cursor.next()) {
                 try {
+                  LongWork.OF_PROCESS.advance();
                   decoder.accept(cursor.key(), cursor.val());
                 } catch (CorruptStoreException e) {
                   cursor.delete();
@@ -223,6 +227,7 @@ public final class DerivedTables {
           DiskView.KeyCursor cursor = view.keys(from, null)) {
         long bytes = 0;
         while (more && batch.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
+          LongWork.OF_PROCESS.advance();
           more = cursor.next();
           RevisionRow row = more && !cursor.isTombstone() ? cursor.row(false) : null;
           if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {

@@ -162,9 +162,9 @@ final class LmdbView implements DiskView {
     return new LmdbRevisionCursor(from);
   }
 
-  /** All of table {@code keys}, which has all keys but the long ones. */
-  KeyCursor shortKeys() {
-    return new ShortKeyCursor(Bytes.EMPTY, null, false);
+  /** Table {@code keys}, which has all keys but the long ones. */
+  KeyCursor shortKeys(Bytes from) {
+    return new ShortKeyCursor(from, null, false);
   }
 
   /** The metadata of the last checkpoint; null if there is none. */

@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.log.LongWork;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -45,10 +46,12 @@ final class Rollback {
     // A row does not link to a compacted tombstone, which therefore could not get its key back.
     while (store.compactionProgress().finished() < state.compacted()) {
       store.compact(state.compacted(), COMPACTION_ROWS_MAX);
+      LongWork.OF_PROCESS.report("finishing a compaction", store.diskBytes(), 0);
     }
     long diskBytes = store.diskBytes();
     while (isUnfinished()) {
       diskBytes = step(state, diskBytes);
+      LongWork.OF_PROCESS.report("removing an unfinished write", diskBytes, 0);
     }
     return diskBytes;
   }

@@ -303,8 +303,13 @@ public final class SnapshotFile implements AutoCloseable {
    * @throws BadSnapshotException when it is corrupt, or not a store of Quorate
    */
   public long verifyRows() throws IOException {
+    return verifyRows(bytes -> {});
+  }
+
+  /** The same; {@code progress} gets a number that grows to the size of the store. */
+  public long verifyRows(LongConsumer progress) throws IOException {
     try (SnapshotStatusReader reading = new SnapshotStatusReader(path, storeBytes)) {
-      return reading.verifyRows();
+      return reading.verifyRows(progress);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import io.quorate.base.Bookmark;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
 import io.quorate.core.mvcc.SystemTable;
@@ -55,17 +56,20 @@ final class SnapshotStatusReader implements AutoCloseable {
     return read(
         (state, view) -> {
           long hash = hash(progress);
-          ChecksumVerifier.rows(generation, view);
+          ChecksumVerifier.rows(generation, view, Bookmark.of(at -> {}));
           return new SnapshotFile.SnapshotStatus(
               hash, state.revision(), countKeys(view), bytes, ClusterVersion.SUPPORTED.withPatch());
         });
   }
 
   /** Verifies the checksum of every row, and returns the newest revision. */
-  long verifyRows() throws BadSnapshotException {
+  long verifyRows(LongConsumer progress) throws BadSnapshotException {
     return read(
         (state, view) -> {
-          ChecksumVerifier.rows(generation, view);
+          ChecksumVerifier.rows(
+              generation,
+              view,
+              Bookmark.of(at -> progress.accept(at.shareOf(bytes, ChecksumVerifier.SCANS))));
           return state.revision();
         });
   }

@@ -285,8 +285,8 @@ class SnapshotRestoreTest {
     SnapshotRestore.restore(
         request(file, "a", 0), (bytes, total) -> progress.add(bytes + " of " + total));
     long store = Files.size(file) - 32;
-    // The file is read twice: to verify it, and to copy it.
-    assertThat(progress).last().isEqualTo(2 * store + " of " + 2 * store);
+    // The file is read three times: to verify its hash and its rows, and to copy it.
+    assertThat(progress).last().isEqualTo(3 * store + " of " + 3 * store);
   }
 
   @Test

@@ -169,6 +169,17 @@ class DryRunIT {
   }
 
   @Test
+  void reportsAProbeThatWouldInterruptTheTakeover() throws Exception {
+    String probes = "{\"startupProbe\": {\"exec\": {}, \"periodSeconds\": 1}}";
+    List<String> command = new ArrayList<>(List.of("env", "QUORATE_PROBES=" + probes));
+    command.addAll(Servers.underTest());
+    assertThat(obstacles(dryRun(startEtcd(1).withCommand(command))))
+        .singleElement()
+        .asString()
+        .contains("the startupProbe allows 3 s", "raise its failureThreshold");
+  }
+
+  @Test
   void changesNoFile() throws Exception {
     ServerProcess member = startEtcd(1);
     member.terminate();

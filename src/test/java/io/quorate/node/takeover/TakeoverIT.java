@@ -18,6 +18,8 @@ import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +103,11 @@ class TakeoverIT {
             "",
             WaitLimit.MAX);
     assertThat(result.exit()).as(result.output()).isZero();
+  }
+
+  private static int status(ServerProcess member, String path) throws IOException {
+    var get = (HttpURLConnection) URI.create(member.clientUrl() + path).toURL().openConnection();
+    return get.getResponseCode();
   }
 
   static IntStream seeds() {
@@ -244,6 +251,8 @@ class TakeoverIT {
     Map<String, Integer> before = contents(first.dataDir());
     var start = Daemons.call("start", () -> first.start());
     first.awaitLog(etcd.get(1).peerUrl() + " is down or still runs etcd");
+    await().ignoreExceptions().until(() -> status(first, "/livez") == 200);
+    assertThat(status(first, "/readyz")).isEqualTo(503);
     first.terminate();
     await().until(start::isDone);
     assertThat(contents(first.dataDir())).isEqualTo(before);

@@ -4,6 +4,7 @@ import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.base.Bookmark;
 import io.quorate.core.mvcc.KvStoreHarness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ class ChecksumVerifierTest {
     try (LmdbDisk disk = new LmdbDisk(dir);
         LmdbView view = (LmdbView) disk.openView()) {
       // Three revisions, two short keys, a long one, and the metadata.
-      assertThat(ChecksumVerifier.rows(disk.store().generation(), view))
+      assertThat(ChecksumVerifier.rows(disk.store().generation(), view, Bookmark.of(at -> {})))
           .isGreaterThanOrEqualTo(3 + 2 + 1 + 2);
     }
   }
@@ -55,7 +56,9 @@ class ChecksumVerifierTest {
 
   private void assertDamaged() {
     assertThatThrownBy(
-            () -> ChecksumVerifier.verify(dir, LmdbDisk.MAP_BYTES, view -> Optional.empty()))
+            () ->
+                ChecksumVerifier.verify(
+                    dir, LmdbDisk.MAP_BYTES, Bookmark.of(at -> {}), view -> Optional.empty()))
         .isInstanceOf(CorruptStoreException.class)
         .hasMessageContaining("checksum");
   }

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.offline;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.platform.log.LongWorkPrinter;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
@@ -40,6 +41,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     PrintWriter out = spec.commandLine().getOut();
+    Runnable endProgress = LongWorkPrinter.start(spec.commandLine().getErr()::println);
     try (MemberFiles member = MemberFiles.open(Arguments.onlyPath(paths))) {
       Repair repair = Repair.plan(member);
       repair.steps().forEach(out::println);
@@ -54,6 +56,8 @@ public final class RepairCommand implements Callable<Integer> {
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    } finally {
+      endProgress.run();
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.offline;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.platform.log.LongWorkPrinter;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
@@ -36,6 +37,7 @@ public final class VerifyCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path path = Arguments.onlyPath(paths);
+    Runnable endProgress = LongWorkPrinter.start(spec.commandLine().getErr()::println);
     try {
       Verification result = verify(path);
       PrintWriter out = spec.commandLine().getOut();
@@ -47,6 +49,8 @@ public final class VerifyCommand implements Callable<Integer> {
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    } finally {
+      endProgress.run();
     }
   }
 
