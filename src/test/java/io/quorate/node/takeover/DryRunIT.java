@@ -99,6 +99,7 @@ class DryRunIT {
                 "--no-such-flag",
                 "--max-txn-ops=many",
                 "--log-outputs=no/log",
+                "--listen-metrics-urls=https://127.0.0.1:0",
                 "--cert-file=missing.crt",
                 "--key-file=missing.key",
                 "--quota-backend-bytes=10"));
