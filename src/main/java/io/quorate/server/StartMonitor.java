@@ -8,10 +8,8 @@ import io.quorate.platform.threads.Daemons;
 import io.quorate.server.ops.http.StartingHealth;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -27,7 +25,7 @@ final class StartMonitor implements AutoCloseable {
   /** How long work has lasted when the ports open, which takes about a second of CPU time. */
   static final int OPEN_TICKS = 3;
 
-  static final int LOG_TICKS = 10;
+  private static final int LOG_TICKS = 10;
 
   /** A start is stuck after so long without progress. */
   static final int STUCK_TICKS = (int) LongWork.STUCK_AFTER.dividedBy(TICK);
@@ -55,7 +53,7 @@ final class StartMonitor implements AutoCloseable {
   private final Consumer<Duration> extendTimeout;
   private State state = State.WATCHING;
   private LongWork.Sample last;
-  private LongWork.@Nullable Task logged;
+  private long nextLogTick = OPEN_TICKS;
 
   /** The ticks since the first work. */
   private long ticks;
@@ -67,7 +65,6 @@ final class StartMonitor implements AutoCloseable {
     this.ports = ports;
     this.extendTimeout = extendTimeout;
     this.last = work.sample();
-    this.logged = last.task();
   }
 
   /** Ticks on a thread of its own until it is closed. */
@@ -91,14 +88,14 @@ final class StartMonitor implements AutoCloseable {
     idleTicks = now.equals(last) ? idleTicks + 1 : 0;
     if (now.steps() != last.steps()) {
       extendTimeout.accept(LongWork.STUCK_AFTER);
+      if (ticks >= nextLogTick && now.task() != null) {
+        nextLogTick = ticks + LOG_TICKS;
+        LOG.atInfo().addKeyValue("progress", String.valueOf(now.task())).log("still starting");
+      }
     }
     last = now;
     if (ticks >= OPEN_TICKS && idleTicks == 0 && state == State.WATCHING) {
       openPorts();
-    }
-    if (ticks % LOG_TICKS == OPEN_TICKS && !Objects.equals(now.task(), logged)) {
-      logged = now.task();
-      LOG.atInfo().addKeyValue("progress", String.valueOf(logged)).log("still starting");
     }
     // Later the member may wait for a quorum, and logs that itself.
     if (idleTicks == STUCK_TICKS && state != State.RELEASED) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.net.grpc.HttpRoutes;
+import io.quorate.net.peer.LogCapture;
 import io.quorate.platform.files.UnixListener;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.log.LongWork;
@@ -115,6 +116,17 @@ class StartMonitorTest {
     }
     tick(StartMonitor.STUCK_TICKS, () -> {});
     assertThat(ports.get("/livez")).isEqualTo(503);
+  }
+
+  @Test
+  void logsATaskOnlyWhileItAdvances() {
+    try (LogCapture lines = LogCapture.of(StartMonitor.class.getName())) {
+      tick(25, () -> work.report("reading", 1, 2));
+      tick(25, () -> {});
+      work.report("reading", 2, 2);
+      tick(25, work::advance);
+      assertThat(lines.withValues()).hasSize(3).allMatch(line -> line.contains("reading: 50 %"));
+    }
   }
 
   @Test

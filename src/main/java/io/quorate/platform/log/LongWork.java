@@ -34,7 +34,7 @@ public final class LongWork {
   /**
    * The work at one moment.
    *
-   * @param task the last one that was reported
+   * @param task the one that has advanced last; null if that logs its own progress
    * @param steps grows with any progress
    * @param waits grows while the process waits for something that its restart would not bring
    */
@@ -47,11 +47,12 @@ public final class LongWork {
   /** A {@link Task} has made progress. */
   public void report(String name, long done, long total) {
     task = new Task(name, done, total);
-    advance();
+    steps.incrementAndGet();
   }
 
   /** Work that logs its own progress has made some. */
   public void advance() {
+    task = null;
     steps.incrementAndGet();
   }
 

@@ -88,7 +88,7 @@ public final class LogFiles {
   /** Reads all events, also those of entries that a checkpoint contains. */
   public void read(Visitor visitor) throws IOException {
     for (Segment segment : state.segments()) {
-      LongWork.OF_PROCESS.advance();
+      LongWork.OF_PROCESS.report("reading the entries of the log", 0, 0);
       visitor.segment(segment.path());
       try (RecordReader reader =
           new RecordReader(

@@ -175,7 +175,7 @@ public final class DerivedTables {
                   at && removed[0] < BATCH_ROWS_MAX;
                   at = cursor.next()) {
                 try {
-                  LongWork.OF_PROCESS.advance();
+                  LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
                   decoder.accept(cursor.key(), cursor.val());
                 } catch (CorruptStoreException e) {
                   cursor.delete();
@@ -227,7 +227,7 @@ public final class DerivedTables {
           DiskView.KeyCursor cursor = view.keys(from, null)) {
         long bytes = 0;
         while (more && batch.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
-          LongWork.OF_PROCESS.advance();
+          LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
           more = cursor.next();
           RevisionRow row = more && !cursor.isTombstone() ? cursor.row(false) : null;
           if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {
