@@ -377,6 +377,14 @@ public final class ClientBuilder {
     return with(settings.with(ChannelSettings.Routing.ENDPOINTS));
   }
 
+  /**
+   * As {@link #withoutMemberSync}, and each connection sends its requests in the order of the
+   * calls, so a large one delays all later ones. A member may still execute them in another order.
+   */
+  public ClientBuilder sendingInOrder() {
+    return with(settings.with(ChannelSettings.Routing.ORDERED));
+  }
+
   /** Sets the number of I/O threads, at most {@link #IO_THREADS_MAX}; 1 by default. */
   public ClientBuilder ioThreads(int count) {
     if (count < 1 || count > IO_THREADS_MAX) {

@@ -18,6 +18,7 @@ import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
 import io.quorate.proto.own.RevisionAtRequest;
+import io.quorate.proto.own.RevisionAtResponse;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -246,6 +247,17 @@ public final class Maintenance {
         RpcMethods.REVISION_AT,
         RevisionAtRequest.getDefaultInstance(),
         response -> Instant.ofEpochSecond(response.getNowUnixSeconds()));
+  }
+
+  /**
+   * The last revision up to the end of the second {@code time}; 0 if it is compacted or unknown.
+   * Linearizable. etcd fails with {@link ClientException.Refused}.
+   */
+  public CompletionStage<Long> revisionAt(Instant time) {
+    return channel.call(
+        RpcMethods.REVISION_AT,
+        RevisionAtRequest.newBuilder().setUnixSeconds(time.getEpochSecond()).build(),
+        RevisionAtResponse::getRevision);
   }
 
   private static Proof toProof(ProofResponse response) {

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import io.quorate.base.Bytes;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A watch of some keys. Source: {@code etcdserverpb.WatchCreateRequest}.
@@ -45,8 +46,8 @@ public record Watch(
 
   /**
    * Learns whether a watch is up to date, which its signals do not show. A watch counts as up to
-   * date when it starts, and the two calls alternate. They run on an I/O thread of the client and
-   * must not block.
+   * date when it starts, and the calls about that alternate. All run on an I/O thread of the client
+   * and must not block.
    */
   public interface Monitor {
     /** Ignores both events. */
@@ -57,6 +58,14 @@ public record Watch(
 
     /** The watch has resumed, and has signalled everything that happened in the meantime. */
     default void onCaughtUp() {}
+
+    /**
+     * A revision arrives in several messages, and is held in memory until it is complete. Cancel
+     * the watch if it grows too large.
+     *
+     * @param received its changes so far; valid only during the call
+     */
+    default void onPartialRevision(List<Change> received) {}
   }
 
   /** Checks the limits. */

@@ -4,6 +4,7 @@ import io.quorate.proto.etcd.Event;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,11 @@ final class WatchCore {
   /** The first revision that was not delivered; 0 until the member has reported the present one. */
   long next() {
     return next;
+  }
+
+  /** The changes of the revision that is not complete yet. */
+  List<Change> fragments() {
+    return Collections.unmodifiableList(fragments);
   }
 
   /** Whether the member of the present stream has not reached what was delivered already. */

@@ -213,6 +213,9 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     failures = 0;
     rejectedTokens = 0;
     core.accept(message).ifPresent(this::offer);
+    if (message.getFragment()) {
+      monitor.onPartialRevision(core.fragments());
+    }
     if (message.getCreated() && core.isMemberBehind()) {
       from.verifyStore();
     }

@@ -81,6 +81,8 @@ public record ChannelSettings(
   public enum Routing {
     MEMBER_LIST,
     ENDPOINTS,
+    /** The same, and each connection sends its requests in the order of the calls. */
+    ORDERED,
     /** That of the only endpoint, even if it has withdrawn from its clients. */
     DIRECT
   }

@@ -8,6 +8,7 @@ import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.DefaultHttp2FrameWriter;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
+import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionDecoder;
@@ -22,6 +23,7 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.handler.codec.http2.StreamBufferingEncoder;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.Redirects;
+import io.quorate.client.wire.framing.OldestStreamFirst;
 import io.quorate.client.wire.framing.PercentEncoding;
 import java.nio.charset.StandardCharsets;
 
@@ -55,6 +57,12 @@ final class Http2ClientHandler extends Http2ConnectionHandler {
   static Http2ConnectionHandler create(
       Http2ClientConnection owner, ChannelSettings.Routing routing) {
     DefaultHttp2Connection connection = new DefaultHttp2Connection(false);
+    if (routing == ChannelSettings.Routing.ORDERED) {
+      connection
+          .remote()
+          .flowController(
+              new DefaultHttp2RemoteFlowController(connection, new OldestStreamFirst()));
+    }
     Http2ConnectionEncoder encoder =
         new StreamBufferingEncoder(
             new DefaultHttp2ConnectionEncoder(connection, new DefaultHttp2FrameWriter()));
