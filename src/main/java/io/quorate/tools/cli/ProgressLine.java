@@ -40,6 +40,11 @@ public final class ProgressLine {
     return Boolean.getBoolean(TERMINAL);
   }
 
+  /** Whether {@link #update} shows anything. */
+  boolean isRewritten() {
+    return isTerminal;
+  }
+
   /** Replaces the last line. */
   public synchronized void update(String text) {
     if (isTerminal) {

@@ -3,7 +3,9 @@ package io.quorate.tools.cli;
 import io.quorate.base.Bytes;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.Volume;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +70,21 @@ public final class SnapshotSave {
       if (opened) {
         save.part.toFile().delete();
       }
+    }
+  }
+
+  /**
+   * Warns if a snapshot of about {@code bytes} may not fit. That size is only an estimate, and a
+   * refusal could cost the last backup of a failing member.
+   */
+  public static void warnOfRoom(Path file, long bytes, PrintWriter err) {
+    Path dir = file.toAbsolutePath().resolveSibling(".");
+    long free = Volume.of(dir).freeBytes();
+    if (free < bytes) {
+      err.println(
+          "Warning: the snapshot needs up to %s, but only %s are free"
+              .formatted(HumanBytes.of(bytes), HumanBytes.of(free)));
+      err.flush();
     }
   }
 

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 
 /** The connections of one user to the cluster and to each of its members. Thread-safe. */
 final class Cluster implements AutoCloseable {
-  /** The time-out of a scan or a defragmentation. */
-  static final Duration LONG_CALL_MAX = Duration.ofMinutes(30);
+  /** The time-out of a scan or a defragmentation. Both fail sooner if their member does. */
+  static final Duration LONG_CALL_MAX = ClientBuilder.TIMEOUT_MAX;
 
   private final Target target;
   private final BlockingChannel any;

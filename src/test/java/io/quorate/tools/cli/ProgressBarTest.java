@@ -46,7 +46,23 @@ class ProgressBarTest {
   }
 
   @Test
-  void printsNothingWithoutATerminal() {
+  void printsALineEveryTenSecondsWithoutATerminalEvenIfNoBytesAreReported() {
+    ProgressBar bar = bar(false);
+    for (int second = 1; second <= 25; second++) {
+      now += TimeUnit.SECONDS.toNanos(1);
+      if (second < 12) {
+        bar.show(second << 20, 0);
+      } else if (second == 12) {
+        bar.begin("verifying");
+      }
+      bar.tick();
+    }
+    assertThat(text.toString().lines())
+        .containsExactly("restoring 10.0 MiB, 1.0 MiB/s", "verifying, 8 s so far");
+  }
+
+  @Test
+  void printsNothingForShortWorkWithoutATerminal() {
     ProgressBar bar = bar(false);
     now += TimeUnit.SECONDS.toNanos(2);
     bar.show(3 << 20, 4 << 20);

@@ -16,6 +16,7 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
@@ -283,7 +284,15 @@ final class EndpointCommands {
             : flags.number("rev");
     HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
     List<EndpointResponse<HashKVResponse>> answers =
-        ask(session, "hash", failures, connection -> connection.call(RpcMethods.HASH_KV, request));
+        ask(
+            session,
+            "hash",
+            failures,
+            connection ->
+                ProgressBar.during(
+                    session.err().writer(),
+                    "hashing",
+                    () -> connection.call(RpcMethods.HASH_KV, request)));
     session.print(
         new Report()
             .json(isHex -> json("HashKV", answers))

@@ -19,6 +19,7 @@ import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
@@ -54,7 +55,9 @@ final class MaintenanceCommands {
             .setRevision(revision)
             .setPhysical(session.flags().isSet("physical"))
             .build();
-    session.connect().call(RpcMethods.COMPACT, request);
+    Connection connection = session.connect();
+    ProgressBar.during(
+        session.err().writer(), "compacting", () -> connection.call(RpcMethods.COMPACT, request));
     session.out().line("compacted revision " + revision);
   }
 
@@ -141,7 +144,10 @@ final class MaintenanceCommands {
       long begin = System.nanoTime();
       try (Connection connection =
           session.connector().connectTo(endpoint, session.connector().timeout())) {
-        connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+        ProgressBar.during(
+            session.err().writer(),
+            "defragmenting " + endpoint,
+            () -> connection.call(RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance()));
         session
             .out()
             .line("Finished defragmenting etcd member[" + endpoint + "]. took " + since(begin))

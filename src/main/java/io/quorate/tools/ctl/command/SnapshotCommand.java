@@ -97,13 +97,14 @@ final class SnapshotCommand {
             : ClientBuilder.TIMEOUT_MAX;
     Path file = UserInput.path("the name of the file", arguments.get(0));
     PrintWriter err = session.err().writer();
-    ProgressBar bar = ProgressBar.of(err, "saving");
     StatusResponse status;
     try (Connection connection = session.connect()) {
       status = connection.call(RpcMethods.STATUS, StatusRequest.getDefaultInstance());
     } catch (CommandException e) {
       throw e.exit() == Exit.ERROR ? e.with(Exit.INTERRUPTED) : e;
     }
+    SnapshotSave.warnOfRoom(file, status.getDbSize(), err);
+    ProgressBar bar = ProgressBar.of(err, "saving");
     try (Connection connection = session.connector().connect(limit)) {
       SnapshotSave.save(
           connection.client().maintenance().snapshot(),

@@ -1,12 +1,18 @@
 package io.quorate.tools.ctl.command;
 
 import com.google.protobuf.ByteString;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.platform.threads.Daemons;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.own.KeySummary;
 import io.quorate.proto.own.PrefixUsage;
 import io.quorate.proto.own.UsageRequest;
 import io.quorate.proto.own.UsageResponse;
+import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.LongCall;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Cells;
@@ -17,12 +23,13 @@ import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 
 /** {@code usage}: what fills the store. */
 final class UsageCommand {
-  /** How long a scan may take, unless {@code --command-timeout} is given. */
-  private static final Duration SCAN_TIME_MAX = Duration.ofHours(1);
-
   private UsageCommand() {}
 
   static Command command() {
@@ -47,12 +54,35 @@ final class UsageCommand {
             .setMaxAgeMillis(Math.max(0, flags.duration("max-age").toMillis()))
             .build();
     boolean isJson = session.format().isJsonInsteadOfColumns();
-    UsageResponse usage = connect(session).inspect(on -> on.usage(request));
+    UsageResponse usage = scan(session, request);
     if (isJson) {
       session.out().line(GoJson.of(usage));
     } else {
       print(usage, request.getPrefix(), session);
     }
+  }
+
+  private static UsageResponse scan(Session session, UsageRequest request) {
+    Connection connection = connect(session);
+    ProgressBar bar = ProgressBar.of(session.err().writer(), "scanning");
+    try (bar) {
+      return LongCall.await(
+          Daemons.call("usage", () -> connection.inspect(on -> on.usage(request))),
+          () -> status(connection));
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof CommandException known ? known : new CompletionException(e);
+    } catch (TimeoutException e) {
+      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CommandException(Exit.INTERRUPTED, "interrupted", e);
+    }
+  }
+
+  private static CompletionStage<?> status(Connection connection) {
+    return connection
+        .channel()
+        .call(RpcMethods.STATUS, StatusRequest.getDefaultInstance(), any -> any);
   }
 
   /** A scan may take long, but only on a member that has responded within the usual time-out. */
@@ -61,12 +91,8 @@ final class UsageCommand {
     if (session.flags().isGiven("command-timeout")) {
       return session.connect();
     }
-    Connection connection = session.connector().connect(SCAN_TIME_MAX);
-    connection.await(
-        connection
-            .channel()
-            .call(RpcMethods.STATUS, StatusRequest.getDefaultInstance(), any -> any),
-        usual);
+    Connection connection = session.connector().connect(ClientBuilder.TIMEOUT_MAX);
+    connection.await(status(connection), usual);
     return connection;
   }
 

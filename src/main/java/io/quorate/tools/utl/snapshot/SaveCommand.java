@@ -75,6 +75,7 @@ final class SaveCommand implements Callable<Integer> {
         // The member measures its store before it sends the first chunk, which can take long.
         Client client = member.open(limit)) {
       long total = storeBytes(statusClient);
+      SnapshotSave.warnOfRoom(file, total, err);
       SnapshotSave.save(
           rows.isSkipped()
               ? client.maintenance().nativeSnapshot()
