@@ -371,6 +371,7 @@ final class Layers {
                   "base",
                   "tools.revert",
                   "tools.inspect",
+                  "tools.cli",
                   "core.undo",
                   "platform.files",
                   "net.x509",

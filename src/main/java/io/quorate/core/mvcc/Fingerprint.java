@@ -68,11 +68,13 @@ public record Fingerprint(long high, long low) {
     return new Fingerprint(high * MULTIPLIER, low * MULTIPLIER).plus(next);
   }
 
-  Fingerprint plus(Fingerprint other) {
+  /** The fingerprint of these pairs together with those of {@code other}. */
+  public Fingerprint plus(Fingerprint other) {
     return new Fingerprint(high + other.high, low + other.low);
   }
 
-  Fingerprint minus(Fingerprint other) {
+  /** The fingerprint of these pairs without those of {@code other}. */
+  public Fingerprint minus(Fingerprint other) {
     return new Fingerprint(high - other.high, low - other.low);
   }
 }

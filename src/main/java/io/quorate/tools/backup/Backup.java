@@ -4,6 +4,7 @@ import io.quorate.client.Maintenance;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,19 +26,32 @@ import java.util.function.Consumer;
  * <p>A cluster that was restored, or forced to go on without its majority, may have other writes
  * under the same revisions. So changes follow a part only if the cluster proves that it had the
  * same keys at its end, and that these are the writes since then.
+ *
+ * <p>A run follows the changes from its first moment, and ends only once it has caught up with
+ * them. So the next run can continue the chain, however long a base or a proof has taken.
  */
 public final class Backup {
   /**
    * The most heap that the writes of one revision may take, in bytes. A backup and a restore hold
    * them several times. Beyond that, such as after a large deletion, a new base begins.
    */
-  private static final long REVISION_BYTES_MAX = 24L << 20;
+  static final long REVISION_BYTES_MAX = 24L << 20;
+
+  /** A run has caught up once a round of changes takes no longer than this. */
+  private static final Duration LAG_MAX = Duration.ofSeconds(5);
+
+  /** The most rounds in which a run tries to catch up. */
+  private static final int ROUNDS_MAX = 20;
 
   /** How far the clock of another job may be ahead without a note. */
   static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
   /** The most bases within the interval of one that need no warning. */
   private static final int RECENT_BASES_MAX = 3;
+
+  private static final long UNPROVED = -1;
+  private static final String HISTORY_CHANGED = "the history changed while it was being read";
+  private static final String NOT_CONTINUED = "the new base does not continue the last backup: ";
 
   /** What a cluster has written. All methods block. */
   interface History {
@@ -60,24 +74,58 @@ public final class Backup {
     Optional<Maintenance.Proof> continuation(long after, Fingerprint expected, long to)
         throws BackupException;
 
+    /** Whether the users and roles of the cluster are still {@code auth}. */
+    boolean hasUsers(AuthState auth) throws BackupException;
+
+    /** Begins to keep the changes after revision {@code after}, or after the newest if earlier. */
+    Changes follow(long after) throws BackupException;
+  }
+
+  /**
+   * The changes that a run follows. All methods block, and throw {@link
+   * BackupException.Discontinued} if some changes could not be kept.
+   */
+  interface Changes extends AutoCloseable {
     /**
-     * Writes the changes after revision {@code after}, up to and including {@code to}.
+     * Divides the changes after revision {@code after}, up to and including {@code to}, into at
+     * least one part. They were all made after the run began.
+     */
+    List<Step> steps(long after, long to) throws BackupException;
+
+    /**
+     * Writes such changes, or earlier ones, and may forget all up to {@code to}.
      *
      * @return the fingerprint of these writes
-     * @throws BackupException.Discontinued if some of them are compacted
      */
-    Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException;
+    Fingerprint write(long after, long to, OutputStream out) throws IOException;
+
+    /** A number that grows whenever the changes may have switched to another history. */
+    long interruptions();
+
+    @Override
+    void close();
   }
+
+  /**
+   * The changes for one part.
+   *
+   * @param revision the last revision
+   * @param growth what this step and those before it add to the fingerprint of all keys
+   * @param times the times of its revisions, as far as they are known
+   */
+  record Step(long revision, Fingerprint growth, List<TimeMark> times) {}
 
   /** The snapshots of a cluster. */
   interface Bases {
     /** Passes a snapshot of the present to {@code writer}, and returns its result. Blocks. */
-    Base save(BaseWriter writer, Consumer<String> notes) throws IOException;
+    Stored save(BaseWriter writer, Clock clock, Consumer<String> notes) throws IOException;
   }
 
   /** Adds a snapshot to the target. */
   interface BaseWriter {
-    Base write(long revision, PartHead head, BackupTarget.Content snapshot) throws IOException;
+    /** The snapshot shows the store at {@code time}. */
+    Stored write(long revision, Instant time, PartHead head, BackupTarget.Content snapshot)
+        throws IOException;
   }
 
   private final ListedTarget target;
@@ -90,8 +138,10 @@ public final class Backup {
   private Clock clock;
   private final Consumer<String> notes;
 
-  /** A base that was added. */
-  record Base(BackupPart part, PartHead head) {}
+  private Consumer<BackupPart> onAdded = part -> {};
+
+  /** A part that was added. */
+  record Stored(BackupPart part, PartHead head) {}
 
   /**
    * Makes backups of {@code cluster} in {@code files}.
@@ -117,7 +167,16 @@ public final class Backup {
     this.losses = new LostWrites(this.files, cluster, notes);
   }
 
-  /** Makes a backup, which {@link #expire} follows; returns the part that it has added. Blocks. */
+  /** Tells {@code listener} of each part that extends the newest chain, once it is verified. */
+  public void reportTo(Consumer<BackupPart> listener) {
+    onAdded = listener;
+  }
+
+  /**
+   * Makes a backup, which {@link #expire} follows. Blocks.
+   *
+   * @return the base that it has added, or else its last part
+   */
   public BackupPart backUp(Retention.Flags flags) throws IOException {
     target.forget();
     checkClock(cluster.time());
@@ -167,7 +226,7 @@ public final class Backup {
       Expiry.Room room = makeRoom(expiry, inferred, id, e);
       notes.accept("trying again after this failure: " + e.getMessage());
       expiry.adopt(inferred);
-      return room == Expiry.Room.MADE_FOR_BASE ? addBase(id, latest(files.list())).part() : run();
+      return room == Expiry.Room.MADE_FOR_BASE ? run(false) : run();
     }
   }
 
@@ -233,23 +292,42 @@ public final class Backup {
     return isApplied;
   }
 
-  /** Adds a part, and returns it. Blocks. */
+  /** Adds parts; returns the base among them, or else the last one. Blocks. */
   BackupPart run() throws IOException {
+    return run(true);
+  }
+
+  private BackupPart run(boolean mayContinue) throws IOException {
     long id = cluster.clusterId();
     List<BackupPart> parts = files.list();
     Instant latest = latest(parts);
     if (latest.isAfter(clock.instant().plus(CLOCK_SKEW_MAX))) {
       notes.accept("the last backup is from " + latest + ", in the future; check the clocks");
     }
-    Optional<Chain> chain = Chain.newest(Chain.of(parts), id);
-    BackupPart added = chain.isPresent() ? follow(chain.get(), latest) : addBase(id, latest).part();
-    if (added.isBase() && isOvertaken(added, parts)) {
-      added = follow(new Chain(added, List.of(), Optional.empty()), added.time());
+    Optional<Chain> chain = Chain.newest(Chain.of(parts), id).filter(newest -> mayContinue);
+    if (chain.isPresent()) {
+      files.checkEncryption(chain.get().last());
+      boolean isDue = !chain.get().base().time().isAfter(clock.instant().minus(baseEvery));
+      try (Changes changes = cluster.follow(chain.get().revision())) {
+        Instant begun = clock.instant();
+        long proved = changes.interruptions();
+        Optional<Stored> added = addChanges(chain.get(), changes, latest, isDue);
+        if (added.isPresent() && isDue) {
+          return addBase(id, changes, added, latest);
+        }
+        if (added.isPresent()) {
+          onAdded.accept(added.get().part());
+          return isRecent(begun) ? added.get().part() : catchUp(added.get(), changes, proved);
+        }
+      }
     }
-    if (added.isBase()) {
-      warnOfManyBases(added, parts);
+    try (Changes changes = cluster.follow(Long.MAX_VALUE)) {
+      return addBase(id, changes, Optional.empty(), latest);
     }
-    return added;
+  }
+
+  private boolean isRecent(Instant time) {
+    return Duration.between(time, clock.instant()).compareTo(LAG_MAX) <= 0;
   }
 
   private void warnOfManyBases(BackupPart added, List<BackupPart> before) {
@@ -267,8 +345,8 @@ public final class Backup {
   }
 
   /**
-   * Whether another job has added a part while the snapshot was saved. It may have a later state
-   * than {@code base}, which a restore would prefer.
+   * Whether another job has added a part while the snapshot was saved. It may have later users than
+   * {@code base}, which a restore would prefer.
    */
   private boolean isOvertaken(BackupPart base, List<BackupPart> before) throws IOException {
     Set<BackupPart> known = Set.copyOf(before);
@@ -280,64 +358,126 @@ public final class Backup {
     return target.names(base.clusterName(), newest).stream()
         .map(BackupPart::parse)
         .flatMap(Optional::stream)
-        .anyMatch(part -> !known.contains(part) && part.time().isBefore(base.time()));
-  }
-
-  private BackupPart follow(Chain chain, Instant latest) throws IOException {
-    files.checkEncryption(chain.last());
-    long id = chain.base().cluster();
-    if (chain.base().time().isAfter(clock.instant().minus(baseEvery))) {
-      try {
-        return addChanges(chain, Optional.empty(), latest);
-      } catch (BackupException.Discontinued e) {
-        notes.accept("starting a new base: " + e.getMessage());
-        return addBase(id, latest).part();
-      }
-    }
-    Base base = addBase(id, latest);
-    try {
-      // So that the revisions between the last backup and the new base can be restored, too.
-      addChanges(chain, Optional.of(base), latest);
-    } catch (BackupException.Discontinued e) {
-      notes.accept("the new base does not continue the last backup: " + e.getMessage());
-    }
-    return base.part();
+        .anyMatch(part -> !known.contains(part) && !part.baseTime().equals(base.time()));
   }
 
   /**
    * The time of a new part. Names order the parts, so it follows all others, whatever the clock.
    */
-  private Instant now(Instant latest) {
-    Instant now = clock.instant();
-    return now.toEpochMilli() > latest.toEpochMilli() ? now : latest.plusMillis(1);
+  private static Instant after(Instant latest, Instant time) {
+    return time.toEpochMilli() > latest.toEpochMilli() ? time : latest.plusMillis(1);
   }
 
-  /** Adds the changes up to {@code base}, or else up to the present. */
-  private BackupPart addChanges(Chain chain, Optional<Base> base, Instant latest)
-      throws IOException {
+  /** Adds the changes up to the present; empty if the chain cannot continue. */
+  private Optional<Stored> addChanges(
+      Chain chain, Changes changes, Instant latest, boolean isBaseDue) throws IOException {
     BackupPart last = chain.last();
-    Fingerprint start = endOf(chain);
-    Maintenance.Proof proof = prove(last, start, base.map(to -> to.part().revision()).orElse(0L));
-    BackupPart part =
-        last.next(proof.revision(), base.map(to -> to.part().time()).orElseGet(() -> now(latest)));
-    AuthState auth =
-        base.map(to -> to.head().auth()).orElseGet(() -> AuthCodec.decode(proof.auth()));
-    files.write(
-        part,
-        new PartHead(
-            start,
-            Fingerprint.decode(proof.fingerprints().end()),
-            proof.compactRevision(),
-            auth,
-            TimeMark.decode(proof.times())),
-        out -> {
-          Fingerprint written = cluster.writeChanges(part.after(), part.revision(), out);
-          if (!written.encode().equals(proof.fingerprints().changes())) {
-            throw new BackupException.Discontinued("the history changed while it was being read");
-          }
-        });
-    verify(part);
-    return part;
+    try {
+      Fingerprint start = endOf(chain);
+      Maintenance.Proof proof = prove(last, last.revision(), start, 0);
+      BackupPart part = last.next(proof.revision(), after(latest, clock.instant()));
+      PartHead head =
+          new PartHead(
+              start,
+              Fingerprint.decode(proof.fingerprints().end()),
+              proof.compactRevision(),
+              AuthCodec.decode(proof.auth()),
+              TimeMark.decode(proof.times()));
+      return Optional.of(
+          store(
+              part,
+              head,
+              out -> {
+                Fingerprint written = changes.write(part.after(), part.revision(), out);
+                if (!written.encode().equals(proof.fingerprints().changes())) {
+                  throw new BackupException.Discontinued(HISTORY_CHANGED);
+                }
+              }));
+    } catch (BackupException.Discontinued e) {
+      notes.accept((isBaseDue ? NOT_CONTINUED : "starting a new base: ") + e.getMessage());
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Adds the changes that were made while {@code from} was stored, then those that were made
+   * meanwhile, and so on. A proof may read the whole store, and so leave the run behind again. It
+   * is therefore repeated only if the history or the users may have changed since the last one.
+   *
+   * @param proved the interruptions of {@code changes} before that proof, or {@link #UNPROVED}
+   * @return the last part
+   */
+  private BackupPart catchUp(Stored from, Changes changes, long proved) throws IOException {
+    Stored last = from;
+    long trusted = proved;
+    try {
+      for (int round = 0; round < ROUNDS_MAX; round++) {
+        long revision = Math.max(cluster.revision(), last.part().revision());
+        Instant begun = clock.instant();
+        List<Step> steps = changes.steps(last.part().revision(), revision);
+        long interruptions = changes.interruptions();
+        AuthState auth = last.head().auth();
+        long compacted = last.head().compacted();
+        if (interruptions != trusted || !cluster.hasUsers(auth)) {
+          Maintenance.Proof proof = prove(last.part(), revision, endOf(last, steps), revision);
+          auth = AuthCodec.decode(proof.auth());
+          compacted = proof.compactRevision();
+          trusted = interruptions;
+        }
+        last = append(last, changes, steps, new Reached(begun, auth, compacted), onAdded);
+        if (isRecent(begun)) {
+          return last.part();
+        }
+      }
+      notes.accept("Warning: the cluster writes faster than its changes are stored");
+    } catch (BackupException.Discontinued e) {
+      notes.accept("Warning: the changes during this backup are not stored: " + e.getMessage());
+    }
+    return last.part();
+  }
+
+  /** What the cluster had at the end of some steps. */
+  private record Reached(Instant time, AuthState auth, long compacted) {}
+
+  private static Fingerprint endOf(Stored from, List<Step> steps) {
+    return from.head().end().plus(steps.get(steps.size() - 1).growth());
+  }
+
+  /** Adds a part for each step; returns the last one. */
+  private Stored append(
+      Stored from, Changes changes, List<Step> steps, Reached end, Consumer<BackupPart> listener)
+      throws IOException {
+    Stored last = from;
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      boolean isEnd = i == steps.size() - 1;
+      Instant time = isEnd ? end.time() : timeOf(step, end.time());
+      BackupPart part = last.part().next(step.revision(), after(last.part().time(), time));
+      // Any of these keys may have been written under an authentication that is enabled by the end.
+      AuthState before = last.head().auth();
+      boolean isLocked = end.auth().isEnabled() && !before.isEnabled();
+      PartHead head =
+          new PartHead(
+              last.head().end(),
+              from.head().end().plus(step.growth()),
+              // A restore to any revision of the part compacts here.
+              Math.min(end.compacted(), part.after()),
+              isEnd || isLocked ? end.auth() : before,
+              step.times());
+      last = store(part, head, out -> changes.write(part.after(), part.revision(), out));
+      listener.accept(part);
+    }
+    return last;
+  }
+
+  /** The end of the last second of {@code step}, unless that is unknown or after {@code limit}. */
+  private static Instant timeOf(Step step, Instant limit) {
+    return step.times().stream()
+        .reduce((earlier, later) -> later)
+        .filter(mark -> mark.unixSeconds() != RevisionTimes.UNKNOWN)
+        .map(mark -> Instant.ofEpochSecond(mark.unixSeconds() + 1))
+        .filter(limit::isAfter)
+        .orElse(limit);
   }
 
   /** The fingerprint at the end of {@code chain}, if a restore would get there. */
@@ -357,38 +497,74 @@ public final class Backup {
     }
   }
 
-  private Maintenance.Proof prove(BackupPart last, Fingerprint start, long to) throws IOException {
-    Optional<Maintenance.Proof> proof = cluster.continuation(last.revision(), start, to);
+  /** Proves that the cluster has the {@code keys} of the chain of {@code last} at a revision. */
+  private Maintenance.Proof prove(BackupPart last, long revision, Fingerprint keys, long to)
+      throws IOException {
+    Optional<Maintenance.Proof> proof = cluster.continuation(revision, keys, to);
     if (proof.isEmpty()) {
       if (!files.listing().isMarked(last)) {
         losses.mark(last);
       }
       throw new BackupException.Discontinued(
           "the cluster does not have the keys of revision %d in %s; it was restored, or lost writes"
-              .formatted(last.revision(), last.name()));
+              .formatted(revision, last.name()));
     }
     if (proof.get().largestRevisionBytes() > REVISION_BYTES_MAX) {
-      throw new BackupException.Discontinued(
-          "one revision has more than %d MiB of changes".formatted(REVISION_BYTES_MAX >> 20));
+      throw ChangeSpool.tooLarge(REVISION_BYTES_MAX);
     }
     return proof.get();
   }
 
-  private Base addBase(long id, Instant latest) throws IOException {
+  /**
+   * Adds a base, and the changes that are made meanwhile; returns the base.
+   *
+   * @param previous the end of the last chain, if {@code changes} follow it
+   * @param latest the time of the last part before this run
+   */
+  private BackupPart addBase(long id, Changes changes, Optional<Stored> previous, Instant latest)
+      throws IOException {
+    List<BackupPart> before = files.list();
     losses.markBeforeBase(id);
-    return bases.save(
-        (revision, head, snapshot) -> {
-          BackupPart part = BackupPart.base(id, revision, now(latest));
-          files.write(part, head, snapshot);
-          verify(part);
-          return new Base(part, head);
-        },
-        notes);
+    Stored base =
+        bases.save(
+            (revision, time, head, snapshot) ->
+                store(BackupPart.base(id, revision, after(latest, time)), head, snapshot),
+            clock,
+            notes);
+    onAdded.accept(base.part());
+    boolean isOvertaken = isOvertaken(base.part(), before);
+    if (previous.isPresent() && previous.get().part().revision() < base.part().revision()) {
+      link(previous.get(), base, changes);
+    }
+    if (isOvertaken || cluster.revision() > base.part().revision()) {
+      catchUp(base, changes, UNPROVED);
+    }
+    warnOfManyBases(base.part(), before);
+    return base.part();
   }
 
-  private void verify(BackupPart part) throws IOException {
+  /** Extends the last chain to {@code base}, so that the revisions between can be restored, too. */
+  private void link(Stored previous, Stored base, Changes changes) throws IOException {
+    try {
+      List<Step> steps = changes.steps(previous.part().revision(), base.part().revision());
+      PartHead head = base.head();
+      if (!endOf(previous, steps).equals(head.end())) {
+        throw new BackupException.Discontinued(HISTORY_CHANGED);
+      }
+      Reached end = new Reached(base.part().time(), head.auth(), head.compacted());
+      append(previous, changes, steps, end, part -> {});
+    } catch (BackupException.Discontinued e) {
+      notes.accept(NOT_CONTINUED + e.getMessage());
+    }
+  }
+
+  /** Writes a part, and reads it back. */
+  private Stored store(BackupPart part, PartHead head, BackupTarget.Content content)
+      throws IOException {
+    files.write(part, head, content);
     try {
       files.verify(part);
+      return new Stored(part, head);
     } catch (BackupException.Damaged e) {
       notes.accept("deleting " + part.name() + ", which was not stored as it was written");
       files.delete(List.of(part));

@@ -63,13 +63,15 @@ public final class BackupFiles {
   void write(BackupPart part, PartHead head, BackupTarget.Content content) throws IOException {
     target.write(
         part.name(),
-        out -> {
-          SealedOutput sealed = new SealedOutput(out, begin(part, out));
-          PartReader.write(head.encode(), sealed);
-          sealed.endChunk();
-          content.writeTo(sealed);
-          sealed.finish();
-        });
+        BackupTarget.Content.sized(
+            content.bytes(),
+            out -> {
+              SealedOutput sealed = new SealedOutput(out, begin(part, out));
+              PartReader.write(head.encode(), sealed);
+              sealed.endChunk();
+              content.writeTo(sealed);
+              sealed.finish();
+            }));
   }
 
   private ChunkSeal begin(BackupPart part, OutputStream out) throws IOException {
@@ -150,7 +152,7 @@ public final class BackupFiles {
   Optional<PartHead> verify(BackupPart part) throws IOException {
     try (PartReader reader = read(part)) {
       if (part.isBase()) {
-        reader.copyTo(OutputStream.nullOutputStream());
+        reader.copyTo(OutputStream.nullOutputStream(), bytes -> {});
       } else {
         verifyChanges(part, reader);
       }

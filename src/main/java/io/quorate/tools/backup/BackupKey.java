@@ -60,6 +60,13 @@ public final class BackupKey {
                 + " -base64 32");
   }
 
+  /** A random key, for data that does not outlive the process. */
+  static BackupKey temporary() {
+    byte[] secret = new byte[KEY_BYTES];
+    new SecureRandom().nextBytes(secret);
+    return new BackupKey(secret);
+  }
+
   /** A new salt. */
   byte[] newSalt() {
     byte[] salt = new byte[SALT_BYTES];

@@ -67,7 +67,7 @@ public final class BackupSource implements StoreSource {
         FileChannel file =
             FileChannel.open(path(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       head = reader.head();
-      reader.copyTo(new SteadyOutput(file));
+      reader.copyTo(new SteadyOutput(file), bytes -> progress.copied(bytes, 0));
     } catch (BackupException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -94,7 +94,7 @@ public final class BackupSource implements StoreSource {
       Bytes digest = snapshot.writeTo(dir, progress).concat(Bytes.ofLong(point.revision()));
       try (RestoredHistory history = new RestoredHistory(dir)) {
         ChainReplay replay = new ChainReplay(files, point, history, head);
-        BackupPart users = replay.run(changes, compacts);
+        BackupPart users = replay.run(changes, compacts, bytes -> progress.copied(bytes, 0));
         notes.accept(
             "users and roles are those of %s; authentication is %s"
                 .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));

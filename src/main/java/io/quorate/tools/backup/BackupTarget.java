@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Where the parts of backups are kept. All methods block. */
@@ -13,6 +14,26 @@ public interface BackupTarget extends AutoCloseable {
   interface Content {
     /** Writes all bytes. */
     void writeTo(OutputStream out) throws IOException;
+
+    /** About how many bytes these are; 0 if that is unknown. */
+    default long bytes() {
+      return 0;
+    }
+
+    /** The same as {@code content}, which has about {@code bytes}. */
+    static Content sized(long bytes, Content content) {
+      return new Content() {
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+          content.writeTo(out);
+        }
+
+        @Override
+        public long bytes() {
+          return bytes;
+        }
+      };
+    }
   }
 
   /** The names of all parts, in any order; those of other files may be among them. */
@@ -23,6 +44,11 @@ public interface BackupTarget extends AutoCloseable {
     return names().stream()
         .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
         .toList();
+  }
+
+  /** The sizes in bytes of the files whose names begin with {@code prefix}, as far as known. */
+  default Map<String, Long> sizes(String prefix) throws IOException {
+    return Map.of();
   }
 
   /**

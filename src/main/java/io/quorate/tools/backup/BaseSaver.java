@@ -10,8 +10,12 @@ import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -25,8 +29,12 @@ public final class BaseSaver implements Backup.Bases {
 
   /** Saves snapshots. */
   public interface Snapshots {
-    /** Saves a snapshot of a member to {@code file}, which does not exist. Blocks. */
-    void save(Path file) throws IOException;
+    /**
+     * Saves a snapshot of a member to {@code file}, which does not exist. Blocks.
+     *
+     * @param onData is told of data that arrives, which shows that the member has chosen its state
+     */
+    void save(Path file, Runnable onData) throws IOException;
   }
 
   /** What a snapshot contains. */
@@ -48,20 +56,27 @@ public final class BaseSaver implements Backup.Bases {
   }
 
   @Override
-  public Backup.Base save(Backup.BaseWriter writer, Consumer<String> notes) throws IOException {
+  public Backup.Stored save(Backup.BaseWriter writer, Clock clock, Consumer<String> notes)
+      throws IOException {
     try (ScratchFolder scratch = new ScratchFolder(workDir, notes)) {
-      Saved saved = saveTo(scratch.snapshot());
+      AtomicReference<Instant> begun = new AtomicReference<>();
+      Path file = scratch.snapshot();
+      Saved saved = saveTo(file, begun, clock);
       return writer.write(
-          saved.revision(), saved.head(), out -> Files.copy(scratch.snapshot(), out));
+          saved.revision(),
+          Objects.requireNonNullElseGet(begun.get(), clock::instant),
+          saved.head(),
+          BackupTarget.Content.sized(Files.size(file), out -> Files.copy(file, out)));
     }
   }
 
   /** Saves a snapshot of the present to {@code file}, and verifies its rows. Blocks. */
-  private Saved saveTo(Path file) throws IOException {
+  private Saved saveTo(Path file, AtomicReference<Instant> begun, Clock clock) throws IOException {
     long revision = cluster.revision();
     long index = cluster.appliedIndex();
     for (int attempt = 1; ; attempt++) {
-      snapshots.save(file);
+      begun.set(null);
+      snapshots.save(file, () -> begun.compareAndSet(null, clock.instant()));
       Saved saved = read(file);
       Optional<String> fault = fault(saved, revision, index);
       if (fault.isEmpty()) {
@@ -104,7 +119,8 @@ public final class BaseSaver implements Backup.Bases {
               "the keys of the member differ from those of the cluster at " + saved.revision())
           : Optional.empty();
     } catch (BackupException.Discontinued e) {
-      // A large snapshot may always take longer than the time between two compactions.
+      // A large snapshot may always take longer than the time between two compactions. The
+      // changes that follow it are proved instead.
       return Optional.empty();
     }
   }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
  * Applies the changes of a chain to the store of its base. It compares the keys with the
@@ -39,6 +40,7 @@ final class ChainReplay {
   private Optional<AuthState> auth;
   private BackupPart authPart;
   private long compacted = KvStore.NEVER_COMPACTED;
+  private long writtenBytes;
 
   /**
    * @param history the store of the base
@@ -54,12 +56,18 @@ final class ChainReplay {
     this.authPart = point.chain().base();
   }
 
-  /** Applies {@code changes} up to the revision of the point; returns whose users the store has. */
-  BackupPart run(List<BackupPart> changes, boolean compacts) throws IOException {
+  /**
+   * Applies {@code changes} up to the revision of the point; returns whose users the store has.
+   *
+   * @param progress gets the bytes of the keys and values so far, after each part
+   */
+  BackupPart run(List<BackupPart> changes, boolean compacts, LongConsumer progress)
+      throws IOException {
     for (BackupPart part : changes) {
       try (PartReader reader = files.read(part)) {
         apply(part, reader);
       }
+      progress.accept(writtenBytes);
     }
     if (history.revision() != point.revision()) {
       throw new BackupException(
@@ -156,6 +164,7 @@ final class ChainReplay {
           grant(pair.lease(), ttl);
         }
         pairs.add(pair);
+        writtenBytes += pair.key().size() + pair.value().size();
       }
     }
     if (!pairs.isEmpty()) {

@@ -2,40 +2,51 @@ package io.quorate.tools.backup;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.client.Change;
+import io.quorate.client.Auth;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
-import io.quorate.client.Interval;
-import io.quorate.client.KeyValue;
 import io.quorate.client.Leases;
 import io.quorate.client.Maintenance;
 import io.quorate.client.Range;
-import io.quorate.client.Watch;
-import io.quorate.client.WatchSignal;
-import io.quorate.client.blocking.Cursor;
+import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.platform.threads.Daemons;
+import io.quorate.tools.cli.LongCall;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
 
 /** Reads what a running cluster has written. All methods block. */
 public final class ClusterHistory implements Backup.History {
-  /** The longest time without a signal of the watch, which requests one after five seconds. */
+  /** The longest time without a change, while the cluster has more. */
   private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+
+  /** How often the times of new revisions are asked for. */
+  private static final Duration TIMES_INTERVAL = Duration.ofSeconds(2);
 
   /** The most leases whose time to live is remembered. */
   private static final int LEASES_MAX = 100_000;
 
   /** The most leases that are queried at the same time. */
   private static final int QUERIES_MAX = 64;
+
+  /** About how many bytes of changes have their leases queried together. */
+  private static final long BATCH_BYTES = 1 << 20;
 
   private static final Bytes ANY_KEY = Bytes.wrap(new byte[1]);
 
@@ -48,13 +59,22 @@ public final class ClusterHistory implements Backup.History {
     default Client patient() {
       return quick();
     }
+
+    /** Hears of a call of the patient client. */
+    default void onLongCall() {}
   }
 
   private final Clients clients;
+  private final LongFunction<SpoolFiles> spools;
 
-  /** The history of the cluster that {@code clients} call. */
-  public ClusterHistory(Clients clients) {
+  /** The history of the cluster that {@code clients} call; changes wait in {@code workDir}. */
+  public ClusterHistory(Clients clients, Path workDir) {
+    this(clients, after -> new SpoolFiles(workDir, after));
+  }
+
+  ClusterHistory(Clients clients, LongFunction<SpoolFiles> spools) {
     this.clients = clients;
+    this.spools = spools;
   }
 
   @Override
@@ -74,6 +94,11 @@ public final class ClusterHistory implements Backup.History {
   @Override
   public long revision() throws BackupException {
     return await(clients.quick().range(Range.of(ANY_KEY))).revision();
+  }
+
+  /** The size of the file of a member's store, which its snapshot has too. */
+  public long storeBytes() throws BackupException {
+    return await(clients.quick().maintenance().status()).db().sizeBytes();
   }
 
   /** An index that includes all acknowledged changes; 0 if the member cannot tell. */
@@ -103,10 +128,11 @@ public final class ClusterHistory implements Backup.History {
   private Maintenance.Proof proof(long after, Fingerprint expected, long to)
       throws BackupException {
     try {
+      clients.onLongCall();
       return await(clients.patient().maintenance().proof(after, expected.encode(), to));
     } catch (BackupException e) {
       if (e.getCause() instanceof ClientException.Compacted) {
-        throw compacted(after, e);
+        throw new BackupException.Discontinued("revision " + after + " is compacted", e);
       }
       if (e.getCause() instanceof ClientException.Refused refusal
           && refusal.code() == EtcdError.Code.UNIMPLEMENTED) {
@@ -117,42 +143,133 @@ public final class ClusterHistory implements Backup.History {
     }
   }
 
-  private static BackupException compacted(long after, Throwable cause) {
-    return new BackupException.Discontinued("revision " + after + " is compacted", cause);
+  @Override
+  public boolean hasUsers(AuthState auth) throws BackupException {
+    return await(clients.quick().auth().status())
+        .equals(new Auth.Status(auth.isEnabled(), auth.revision()));
   }
 
   @Override
-  public Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
-    Fingerprint written = Fingerprint.EMPTY;
-    if (after == to) {
-      return written;
+  public Backup.Changes follow(long after) throws BackupException {
+    long present = revision();
+    FollowedTimes times =
+        new FollowedTimes(
+            new ClusterClock(), present, time().orElseGet(Instant::now).getEpochSecond());
+    // Earlier changes have a proof, which saves reading the values that they have overwritten.
+    SpoolFiles files = spools.apply(Math.min(after, present));
+    Followed changes =
+        new Followed(
+            ChangeSpool.follow(clients.quick(), files, present, Backup.REVISION_BYTES_MAX), times);
+    Daemons.start("revision-times", changes::followTimes);
+    return changes;
+  }
+
+  private final class ClusterClock implements FollowedTimes.Source {
+    @Override
+    public long revision() throws BackupException {
+      return ClusterHistory.this.revision();
     }
-    Set<Long> leases = new HashSet<>();
-    Watch all = Watch.of(Interval.all()).at(after + 1);
-    try (Cursor<WatchSignal> signals = Cursor.of(clients.quick().watch(all))) {
-      for (long reached = after; reached < to; ) {
-        WatchSignal signal = signals.poll(SILENCE_MAX).orElseThrow(ClusterHistory::silent);
-        if (signal instanceof WatchSignal.Changes changes) {
-          List<MvccKeyValue> pairs =
-              changes.changes().stream()
-                  .filter(change -> change.revision() <= to)
-                  .map(ClusterHistory::pair)
-                  .toList();
-          writeLeases(pairs, leases, out);
-          for (MvccKeyValue pair : pairs) {
-            PartReader.write(new HistoryRecord.Write(pair).encode(), out);
-            written = written.then(Fingerprint.of(pair));
+
+    @Override
+    public long now() throws BackupException {
+      return await(clients.quick().maintenance().time()).getEpochSecond();
+    }
+
+    @Override
+    public long revisionAt(long second) throws BackupException {
+      return await(clients.quick().maintenance().revisionAt(Instant.ofEpochSecond(second)));
+    }
+  }
+
+  private final class Followed implements Backup.Changes {
+    private final ChangeSpool spool;
+    private final SpoolFiles files;
+    private final FollowedTimes times;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    Followed(ChangeSpool spool, FollowedTimes times) {
+      this.spool = spool;
+      this.files = spool.files();
+      this.times = times;
+    }
+
+    private void followTimes() {
+      try {
+        while (!closed.await(TIMES_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+          try {
+            times.update();
+          } catch (BackupException e) {
+            // The next update asks for these seconds again.
           }
         }
-        reached = signal.revision();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public List<Backup.Step> steps(long after, long to) throws BackupException {
+      for (long seen = files.last(); !files.await(to, SILENCE_MAX); seen = files.last()) {
+        if (files.last() == seen) {
+          throw silent();
+        }
+      }
+      List<Long> ends = new ArrayList<>(files.boundaries(after, to));
+      ends.add(to);
+      List<Backup.Step> steps = new ArrayList<>();
+      Fingerprint before = files.growthAt(after);
+      long begin = after;
+      for (long end : ends) {
+        steps.add(new Backup.Step(end, files.growthAt(end).minus(before), timesOf(begin, end)));
+        begin = end;
+      }
+      return steps;
+    }
+
+    private List<TimeMark> timesOf(long after, long to) throws BackupException {
+      try {
+        return times.marks(after, to);
+      } catch (BackupException e) {
+        if (e.getCause() instanceof ClientException.Refused) {
+          return List.of();
+        }
+        throw e;
+      }
+    }
+
+    @Override
+    public long interruptions() {
+      return spool.interruptions();
+    }
+
+    @Override
+    public Fingerprint write(long after, long to, OutputStream out) throws IOException {
+      Fingerprint written = Fingerprint.EMPTY;
+      Set<Long> leases = new HashSet<>();
+      SpoolFiles.Reader reader = files.read(after);
+      for (long reached = after; reached < to; ) {
+        List<MvccKeyValue> pairs = new ArrayList<>();
+        for (long bytes = 0; reached < to && bytes < BATCH_BYTES; ) {
+          for (MvccKeyValue pair : reader.next(SILENCE_MAX).orElseThrow(ClusterHistory::silent)) {
+            pairs.add(pair);
+            bytes += pair.heapBytes();
+            reached = pair.modRevision();
+          }
+        }
+        writeLeases(pairs, leases, out);
+        for (MvccKeyValue pair : pairs) {
+          PartReader.write(new HistoryRecord.Write(pair).encode(), out);
+          written = written.then(Fingerprint.of(pair));
+        }
+        files.release(reached);
       }
       return written;
-    } catch (ClientException.Compacted e) {
-      throw compacted(after, e);
-    } catch (ClientException.Interrupted e) {
-      throw new BackupException("interrupted", e);
-    } catch (ClientException e) {
-      throw new BackupException(String.valueOf(e.getMessage()), e);
+    }
+
+    @Override
+    public void close() {
+      closed.countDown();
+      spool.close();
     }
   }
 
@@ -181,17 +298,11 @@ public final class ClusterHistory implements Backup.History {
     }
   }
 
-  private static MvccKeyValue pair(Change change) {
-    KeyValue kv = change.kv();
-    return change.isDelete()
-        ? MvccKeyValue.tombstone(kv.key(), kv.modRevision())
-        : new MvccKeyValue(
-            kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), kv.value(), kv.lease());
-  }
-
-  private static <T> T await(CompletionStage<T> stage) throws BackupException {
+  private <T> T await(CompletionStage<T> stage) throws BackupException {
     try {
-      return stage.toCompletableFuture().get();
+      return LongCall.await(stage, () -> clients.quick().range(Range.of(ANY_KEY)));
+    } catch (TimeoutException e) {
+      throw new BackupException(String.valueOf(e.getMessage()), e);
     } catch (ExecutionException e) {
       Throwable cause = ClientException.unwrap(e);
       throw new BackupException(String.valueOf(cause.getMessage()), cause);

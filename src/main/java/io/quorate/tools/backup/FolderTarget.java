@@ -17,10 +17,12 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +60,18 @@ public final class FolderTarget implements BackupTarget {
   }
 
   @Override
+  public Map<String, Long> sizes(String prefix) throws IOException {
+    return names(prefix, "").stream()
+        .collect(Collectors.toMap(name -> name, name -> folder.resolve(name).toFile().length()));
+  }
+
+  @Override
   public void write(String name, Content content) throws IOException {
+    try {
+      Room.check(folder, content.bytes(), name);
+    } catch (BackupException e) {
+      throw new BackupException.NotStored(String.valueOf(e.getMessage()), e);
+    }
     // Two jobs may make a part with the same name.
     Path partial = folder.resolve("%s.%016x%s".formatted(name, random.nextLong(), PARTIAL));
     try {

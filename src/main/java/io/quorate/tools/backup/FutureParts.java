@@ -45,11 +45,12 @@ record FutureParts(BackupFiles files, LostWrites losses, Instant now) {
                 part.after(),
                 part.revision(),
                 present.apply(part.time()));
+        long bytes = files.target().sizes(part.name()).getOrDefault(part.name(), 0L);
         try (PartReader reader = files.read(part)) {
           files.write(
               copy,
               reader.head().orElseThrow(() -> new BackupException(part.name() + " has format 1")),
-              reader::copyTo);
+              BackupTarget.Content.sized(bytes, out -> reader.copyTo(out, done -> {})));
         }
         copies.add(copy);
         files.verify(copy);

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ final class ListedTarget implements BackupTarget {
     List<String> found = target.names(prefix, after);
     known().addAll(found);
     return found;
+  }
+
+  @Override
+  public Map<String, Long> sizes(String prefix) throws IOException {
+    return target.sizes(prefix);
   }
 
   @Override

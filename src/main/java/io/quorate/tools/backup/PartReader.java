@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Reads a part: its head, and then the snapshot of a base, or the records of changes. Each record
@@ -42,8 +43,14 @@ final class PartReader implements AutoCloseable {
   }
 
   /** Copies all that follows the head. */
-  void copyTo(OutputStream to) throws IOException {
-    from.transferTo(to);
+  void copyTo(OutputStream to, LongConsumer progress) throws IOException {
+    byte[] chunk = new byte[SealedOutput.CHUNK_BYTES];
+    long done = 0;
+    for (int count = from.read(chunk); count >= 0; count = from.read(chunk)) {
+      to.write(chunk, 0, count);
+      done += count;
+      progress.accept(done);
+    }
   }
 
   /** The next record; empty at the end. */

@@ -60,11 +60,14 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
 
   /** Restores {@code point}, with the revisions before it that its chain has. */
   public RestoredKeys(BackupFiles files, RestorePoint point, Path workDir) throws IOException {
-    this(
-        file ->
-            new BackupSource(files, point, new SnapshotSource(file, false), note -> {})
-                .uncompacted(),
-        workDir);
+    this(origin(files, point, workDir), workDir);
+  }
+
+  private static Function<Path, StoreSource> origin(
+      BackupFiles files, RestorePoint point, Path workDir) throws IOException {
+    Room.checkRestore(files, point, workDir, workDir);
+    return file ->
+        new BackupSource(files, point, new SnapshotSource(file, false), note -> {}).uncompacted();
   }
 
   /** The oldest revision. */

@@ -74,7 +74,7 @@ class BackupFilesTest {
     try (PartReader reader = files.read(part)) {
       assertThat(reader.head().orElseThrow().encode()).isEqualTo(HEAD.encode());
       ByteArrayOutputStream out = new ByteArrayOutputStream();
-      reader.copyTo(out);
+      reader.copyTo(out, bytes -> {});
       return out.toByteArray();
     }
   }

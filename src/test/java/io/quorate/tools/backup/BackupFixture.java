@@ -70,8 +70,14 @@ abstract class BackupFixture {
     return chains.get(chains.size() - 1).last();
   }
 
-  Backup backup(BaseSaver.Snapshots snapshots, Clock clock) throws IOException {
-    ClusterHistory cluster = new ClusterHistory(() -> client);
+  /** Saves a snapshot to a file. */
+  interface Saving {
+    void save(Path file) throws IOException;
+  }
+
+  Backup backup(Saving saving, Clock clock) throws IOException {
+    ClusterHistory cluster = new ClusterHistory(() -> client, temp);
+    BaseSaver.Snapshots snapshots = (file, onData) -> saving.save(file);
     return new Backup(
         files(),
         cluster,

@@ -6,7 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
 import io.quorate.client.Op;
 import io.quorate.client.Put;
 import io.quorate.client.Txn;
@@ -200,8 +203,7 @@ class BackupHistoryTest extends BackupFixture {
         .hasMessageStartingWith("no current snapshot after 5 attempts: the member lags");
     assertThat(backups).isEmptyDirectory();
 
-    Deque<BaseSaver.Snapshots> members =
-        new ArrayDeque<>(List.of(file -> Files.copy(old, file), this::save));
+    Deque<Saving> members = new ArrayDeque<>(List.of(file -> Files.copy(old, file), this::save));
     BackupPart base = backup(file -> members.remove().save(file), Clock.systemUTC()).run();
     assertThat(files().head(base).orElseThrow().auth().roles())
         .extracting(Role::name)
@@ -230,6 +232,23 @@ class BackupHistoryTest extends BackupFixture {
     }
     assertThat(text.toString())
         .startsWith("starting a new base: one revision has more than 24 MiB");
+  }
+
+  /** With the deleted values, such a revision could exceed any heap. */
+  @Test
+  void stopsFollowingInTheMiddleOfAVeryLargeRevision() throws Exception {
+    long revision = 0;
+    for (int i = 0; i < 8; i++) {
+      revision = put("large" + i, "v".repeat(1 << 20));
+    }
+    try (ChangeSpool spool =
+        ChangeSpool.follow(client, new SpoolFiles(temp, revision), revision, 2 << 20)) {
+      client.delete(Delete.of(Interval.prefix("large"))).toCompletableFuture().join();
+      SpoolFiles.Reader reader = spool.files().read(revision);
+      assertThatThrownBy(() -> reader.next(WaitLimit.MAX))
+          .hasMessage("one revision has more than 2 MiB of changes")
+          .hasStackTraceContaining("onPartialRevision");
+    }
   }
 
   @Test
@@ -278,7 +297,7 @@ class BackupHistoryTest extends BackupFixture {
 
   @Test
   void aSlowBaseDoesNotHideTheBackupOfAnotherJob() throws Exception {
-    BaseSaver.Snapshots slow =
+    Saving slow =
         file -> {
           save(file);
           put("a", "later");

@@ -18,13 +18,19 @@ import io.quorate.junit.QuorateTest;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -166,6 +172,94 @@ class BackupTest extends BackupFixture {
     backUp("--base-every=0.001s");
     assertThat(names()).filteredOn(name -> name.endsWith(".base")).hasSize(2);
     assertThat(rows(restore(between), Long.MAX_VALUE)).isEqualTo(rows(source(), between));
+  }
+
+  private void write(int round) {
+    for (int i = 0; i < 4; i++) {
+      put("k" + i, round + "v".repeat(400));
+    }
+    // This writes one key twice.
+    client
+        .txn(Txn.when().then(Delete.of(Interval.from(Bytes.utf8("k2"))), Put.of("k3", "twice")))
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** The same history, whose followed changes are added to {@code followed}. */
+  private static Backup.History noting(Backup.History cluster, List<Backup.Changes> followed) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          Object result = method.invoke(cluster, arguments);
+          if (result instanceof Backup.Changes changes) {
+            followed.add(changes);
+          }
+          return result;
+        };
+    return (Backup.History)
+        Proxy.newProxyInstance(
+            Backup.class.getClassLoader(), new Class<?>[] {Backup.History.class}, handler);
+  }
+
+  @Test
+  void restoresTheRevisionsAndTimesThatWereCompactedDuringABase() throws Exception {
+    put("k0", "before");
+    List<Backup.Changes> followed = new ArrayList<>();
+    ClusterHistory cluster =
+        new ClusterHistory(
+            () -> client, after -> new SpoolFiles(temp, after, 1000, () -> MAP_BYTES));
+    Map<Instant, Long> moments = new TreeMap<>();
+    BaseSaver.Snapshots slow =
+        (file, onData) -> {
+          save(file);
+          onData.run();
+          client.auth().addRole("during").toCompletableFuture().join();
+          for (int round = 0; round < 3; round++) {
+            write(round);
+            long revision = put("last", "");
+            moments.put(nextSecond(), revision);
+            // Waits until the watch has this revision, and its time is known.
+            followed.get(0).steps(revision - 1, revision);
+            client.compact(revision, true).toCompletableFuture().join();
+          }
+        };
+    List<String> notes = new ArrayList<>();
+    new Backup(
+            files(),
+            noting(cluster, followed),
+            new BaseSaver(cluster, slow, temp),
+            Duration.ofHours(1),
+            Clock.systemUTC(),
+            notes::add)
+        .run();
+    put("k0", "after");
+    backUp();
+
+    List<Chain> chains = Chain.of(files().list());
+    assertThat(notes).isEmpty();
+    assertThat(chains).hasSize(1);
+    List<BackupPart> changes = chains.get(0).changes();
+    assertThat(changes).hasSizeGreaterThan(4);
+    assertThat(files().head(changes.get(changes.size() - 2)).orElseThrow().auth().roles())
+        .isNotEmpty();
+    for (var moment : moments.entrySet()) {
+      assertThat(RestorePoint.ofMoment(files(), chains, moment.getKey(), notes::add).revision())
+          .isEqualTo(moment.getValue());
+      assertThat(restore(moment.getValue() - 2)).exists();
+    }
+    assertThat(notes).isEmpty();
+    assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
+  }
+
+  @Test
+  void refusesARestoreThatCannotFitAndSaysWhatItNeeds() throws Exception {
+    backUp();
+    try (RandomAccessFile sparse =
+        new RandomAccessFile(backups.resolve(last().name()).toFile(), "rw")) {
+      sparse.setLength(8_000_000_000_000L);
+    }
+    assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
+        .isOne();
+    assertThat(text.toString()).startsWith("Error: the copy of the base needs 8.0 TB in ");
   }
 
   /** Returns the beginning of a second in which nothing has been written yet. */

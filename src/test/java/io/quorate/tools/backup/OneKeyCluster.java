@@ -9,6 +9,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,8 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
   long compacted;
   Instant time = Instant.parse("2027-01-01T02:00:00Z");
   Runnable duringSnapshot = () -> {};
+  Runnable afterProof = () -> {};
+  long interruptions;
 
   private final List<MvccKeyValue> history = new ArrayList<>();
   private long values;
@@ -82,11 +85,13 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
     var fingerprints =
         new Maintenance.Proof.Fingerprints(
             expected.encode(), Fingerprint.of(at(end)).encode(), changes(after, end).encode());
+    long compactedAtStart = compacted;
+    afterProof.run();
     return Optional.of(
         new Maintenance.Proof(
             end,
             end,
-            compacted,
+            compactedAtStart,
             fingerprints,
             1,
             AuthCodec.encode(AuthState.INITIAL),
@@ -100,7 +105,38 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
   }
 
   @Override
-  public Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
+  public boolean hasUsers(AuthState auth) {
+    return true;
+  }
+
+  /** Like the spool, this has the changes that are compacted later. */
+  @Override
+  public Backup.Changes follow(long from) {
+    return new Backup.Changes() {
+      @Override
+      public List<Backup.Step> steps(long after, long to) {
+        Fingerprint growth = Fingerprint.of(at(to)).minus(Fingerprint.of(at(after)));
+        return List.of(new Backup.Step(to, growth, List.of()));
+      }
+
+      @Override
+      public Fingerprint write(long after, long to, OutputStream out) throws IOException {
+        return writeChanges(after, to, out);
+      }
+
+      @Override
+      public long interruptions() {
+        return interruptions;
+      }
+
+      @Override
+      public void close() {
+        // Holds nothing open.
+      }
+    };
+  }
+
+  private Fingerprint writeChanges(long after, long to, OutputStream out) throws IOException {
     for (long revision = after + 1; revision <= to; revision++) {
       PartReader.write(new HistoryRecord.Write(at(revision)).encode(), out);
     }
@@ -108,15 +144,20 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
   }
 
   @Override
-  public Backup.Base save(Backup.BaseWriter writer, Consumer<String> notes) throws IOException {
+  public Backup.Stored save(Backup.BaseWriter writer, Clock clock, Consumer<String> notes)
+      throws IOException {
     long revision = revision();
-    Fingerprint keys = Fingerprint.of(at(revision));
+    Instant begun = clock.instant();
+    PartHead head =
+        new PartHead(
+            Fingerprint.of(at(revision)),
+            Fingerprint.of(at(revision)),
+            compacted,
+            AuthState.INITIAL,
+            List.of());
     Runnable once = duringSnapshot;
     duringSnapshot = () -> {};
     once.run();
-    return writer.write(
-        revision,
-        new PartHead(keys, keys, compacted, AuthState.INITIAL, List.of()),
-        out -> writeChanges(revision - 1, revision, out));
+    return writer.write(revision, begun, head, out -> writeChanges(revision - 1, revision, out));
   }
 }

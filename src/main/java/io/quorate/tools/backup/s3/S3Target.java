@@ -6,9 +6,11 @@ import io.quorate.tools.backup.BackupTarget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
@@ -39,10 +41,19 @@ public final class S3Target implements BackupTarget {
     return names("", "");
   }
 
-  /** Fails unless the listing is whole, since a missing name would hide the newest backups. */
   @Override
   public List<String> names(String prefix, String after) throws BackupException {
-    List<String> names = new ArrayList<>();
+    return List.copyOf(list(prefix, after).keySet());
+  }
+
+  @Override
+  public Map<String, Long> sizes(String prefix) throws BackupException {
+    return list(prefix, "");
+  }
+
+  /** Fails unless the listing is whole, since a missing name would hide the newest backups. */
+  private Map<String, Long> list(String prefix, String after) throws BackupException {
+    Map<String, Long> sizes = new LinkedHashMap<>();
     Set<String> tokens = new HashSet<>();
     ListObjectsV2Request.Builder request =
         ListObjectsV2Request.builder().bucket(bucket.name()).delimiter("/");
@@ -56,16 +67,16 @@ public final class S3Target implements BackupTarget {
       if (page.isTruncated() == null && page.name() == null) {
         throw notListed("the response is not an S3 listing");
       }
-      page.contents().stream()
-          .map(S3Object::key)
-          .filter(this::isOwn)
-          .map(S3Target::nameOf)
-          .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
-          .forEach(names::add);
+      for (S3Object object : page.contents()) {
+        String name = nameOf(object.key());
+        if (isOwn(object.key()) && name.startsWith(prefix) && name.compareTo(after) > 0) {
+          sizes.put(name, Objects.requireNonNullElse(object.size(), 0L));
+        }
+      }
       String next = page.nextContinuationToken();
       boolean hasNext = next != null && !next.isEmpty();
       if (page.isTruncated() == null ? !hasNext : !page.isTruncated()) {
-        return names;
+        return sizes;
       }
       if (!hasNext || !tokens.add(next)) {
         throw notListed("the listing is truncated, and has no continuation token");
@@ -78,7 +89,7 @@ public final class S3Target implements BackupTarget {
   @Override
   public void write(String name, Content content) throws IOException {
     try {
-      S3Upload.write(bucket, name, partBytes, content);
+      S3Upload.write(bucket, name, S3Upload.partBytes(content.bytes(), partBytes), content);
     } catch (Bucket.Failed e) {
       throw new BackupException.NotStored(String.valueOf(e.getMessage()), e);
     }

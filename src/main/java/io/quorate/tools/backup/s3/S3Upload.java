@@ -24,10 +24,14 @@ import software.amazon.awssdk.utils.Md5Utils;
  * {@code Content-MD5}, which Object Lock requires. Not thread-safe.
  */
 final class S3Upload extends OutputStream {
-  /** The size of a part; with the 10,000 parts that S3 allows, an object has up to 156 GiB. */
+  /** The size of a part, unless the object needs larger ones. */
   static final int PART_BYTES = 16 << 20;
 
+  /** The most parts that S3 allows. */
   private static final int PARTS_MAX = 10_000;
+
+  /** The parts of a large object, with a margin for the estimate of its size. */
+  private static final int PARTS_PLANNED = PARTS_MAX - PARTS_MAX / 100;
 
   /** The metadata by which a write recognizes its object after a lost response. */
   private static final String WRITE_ID = "quorate-write";
@@ -47,6 +51,11 @@ final class S3Upload extends OutputStream {
     this.bucket = bucket;
     this.key = bucket.prefix() + name;
     this.refused = "failed to store " + name;
+  }
+
+  /** The size of the parts of an object of about {@code bytes}; at least {@code least}. */
+  static int partBytes(long bytes, int least) {
+    return Math.max(least, Math.toIntExact(bytes / PARTS_PLANNED + 1));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.backup;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.tools.backup.ClusterHistory;
 import io.quorate.tools.utl.flags.MemberFlags;
 import java.time.Duration;
@@ -15,39 +16,58 @@ final class BackupClients implements ClusterHistory.Clients, AutoCloseable {
 
   private static final int CALL_ATTEMPTS = 5;
 
-  /** The time-out of a call that reads all keys, and of a pause in a snapshot. */
-  private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(10);
+  /** The longest pause in a snapshot. */
+  private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
   private final MemberFlags member;
-  private Client quick;
-  private Client patient;
+  private final Runnable onLongCall;
+  private Open open;
 
-  BackupClients(MemberFlags member) {
+  private record Open(Client quick, Client patient, Client snapshots) {
+    static Open of(MemberFlags member) {
+      return new Open(
+          member.open(CALL_TIMEOUT, CALL_ATTEMPTS),
+          member.open(ClientBuilder.TIMEOUT_MAX, 1),
+          member.open(PAUSE_MAX, 1));
+    }
+  }
+
+  BackupClients(MemberFlags member, Runnable onLongCall) {
     this.member = member;
-    this.quick = member.open(CALL_TIMEOUT, CALL_ATTEMPTS);
-    this.patient = member.open(SCAN_TIMEOUT, 1);
+    this.onLongCall = onLongCall;
+    this.open = Open.of(member);
   }
 
   @Override
   public synchronized Client quick() {
-    return quick;
+    return open.quick();
   }
 
   @Override
   public synchronized Client patient() {
-    return patient;
+    return open.patient();
   }
 
-  /** Replaces both clients. */
+  /** The client for snapshots. */
+  synchronized Client snapshots() {
+    return open.snapshots();
+  }
+
+  @Override
+  public void onLongCall() {
+    onLongCall.run();
+  }
+
+  /** Replaces all clients. */
   synchronized void reopen() {
     close();
-    quick = member.open(CALL_TIMEOUT, CALL_ATTEMPTS);
-    patient = member.open(SCAN_TIMEOUT, 1);
+    open = Open.of(member);
   }
 
   @Override
   public synchronized void close() {
-    quick.close();
-    patient.close();
+    open.quick().close();
+    open.patient().close();
+    open.snapshots().close();
   }
 }

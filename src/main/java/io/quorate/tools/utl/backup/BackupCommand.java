@@ -9,8 +9,10 @@ import io.quorate.tools.backup.BaseSaver;
 import io.quorate.tools.backup.ClusterHistory;
 import io.quorate.tools.backup.MetricsFile;
 import io.quorate.tools.backup.Retention;
+import io.quorate.tools.backup.Room;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.cli.SnapshotSave;
 import io.quorate.tools.utl.flags.MemberFlags;
 import io.quorate.tools.utl.flags.TimeSpan;
@@ -42,6 +44,9 @@ import picocli.CommandLine.Spec;
       ""
     })
 public final class BackupCommand implements Callable<Integer> {
+  /** After a longer expiry, another backup follows, before the end of the chain is compacted. */
+  private static final Duration EXPIRY_LAG_MAX = Duration.ofSeconds(30);
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private TargetFlags target = new TargetFlags();
@@ -86,6 +91,10 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin private MemberFlags member = new MemberFlags();
 
+  // Both belong to the present run.
+  private volatile Optional<ProgressBar> progress = Optional.empty();
+  private Optional<BackupPart> newest = Optional.empty();
+
   @Override
   public Integer call() {
     return StopSignal.interrupts(this::run);
@@ -94,17 +103,22 @@ public final class BackupCommand implements Callable<Integer> {
   private void run() throws IOException {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
     Retention.Flags kept = retention();
-    try (BackupTarget open = target.openToWrite();
-        BackupClients clients = new BackupClients(member)) {
-      ClusterHistory cluster = new ClusterHistory(clients);
+    try (BackupTarget open = new ShownTarget(target.openToWrite(), this::bar, "backing up");
+        BackupClients clients =
+            new BackupClients(member, () -> bar().begin("comparing the keys with the cluster"))) {
+      ClusterHistory cluster = new ClusterHistory(clients, target.workDir());
       Backup backup =
           new Backup(
               target.files(open),
               cluster,
-              new BaseSaver(cluster, file -> save(clients.patient(), file), target.workDir()),
+              new BaseSaver(
+                  cluster,
+                  (file, onData) -> save(clients.snapshots(), cluster.storeBytes(), file, onData),
+                  target.workDir()),
               baseAge,
               Clock.systemUTC(),
               note -> print(spec.commandLine().getErr(), note));
+      backup.reportTo(this::report);
       if (every.isPresent()) {
         repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
       } else {
@@ -159,27 +173,58 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
+  private ProgressBar bar() {
+    return progress.orElseThrow();
+  }
+
   private void backUp(Backup backup, Retention.Flags kept) throws IOException {
+    PrintWriter err = spec.commandLine().getErr();
+    try (ProgressBar bar = ProgressBar.inLines(line -> print(err, line), "backing up")) {
+      progress = Optional.of(bar);
+      if (backUpAndExpire(backup, kept).compareTo(EXPIRY_LAG_MAX) > 0) {
+        backUpAndExpire(backup, kept);
+      }
+    }
+  }
+
+  /** Returns how long the expiry has taken. */
+  private Duration backUpAndExpire(Backup backup, Retention.Flags kept) throws IOException {
     BackupPart part = backup.backUp(kept);
-    print(
-        spec.commandLine().getOut(),
-        "backed up revision %d of cluster %s as %s"
-            .formatted(part.revision(), part.clusterText(), part.name()));
+    long beginNanos = System.nanoTime();
     boolean isRetentionApplied = false;
     try {
       isRetentionApplied = backup.expire(kept, part);
     } finally {
       if (metrics.isPresent()) {
-        MetricsFile.write(metrics.get(), part, isRetentionApplied);
+        MetricsFile.write(metrics.get(), newest.orElse(part), isRetentionApplied);
       }
     }
+    return Duration.ofNanos(System.nanoTime() - beginNanos);
   }
 
-  private void save(Client client, Path file) throws BackupException {
+  private void report(BackupPart part) {
+    newest = Optional.of(part);
+    print(
+        spec.commandLine().getOut(),
+        "backed up revision %d of cluster %s as %s"
+            .formatted(part.revision(), part.clusterText(), part.name()));
+  }
+
+  private void save(Client client, long total, Path file, Runnable onData) throws BackupException {
+    Room.check(target.workDir(), total, "the snapshot for a base");
+    bar().begin("saving a snapshot");
     try {
-      SnapshotSave.save(client.maintenance().nativeSnapshot(), file, member.timeout(), bytes -> {});
+      SnapshotSave.save(
+          client.maintenance().nativeSnapshot(),
+          file,
+          member.timeout(),
+          bytes -> {
+            onData.run();
+            bar().show(bytes, total);
+          });
     } catch (CommandException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);
     }
+    bar().begin("verifying the snapshot");
   }
 }

@@ -11,6 +11,7 @@ import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.DeletionStart;
@@ -66,11 +67,13 @@ public final class BackupReader {
         new Point(
             time, revision, copy -> DeletionStart.revisionInCopy(scope, copy, copy.last(), notes));
     Optional<Path> file = reader.target.file();
-    if (file.isPresent()) {
-      return reader.ofSnapshot(file.get(), point, notes);
-    }
-    try (BackupTarget open = reader.target.open()) {
-      return reader.ofBackups(reader.target.files(open), point, notes);
+    try (ProgressBar bar = ProgressBar.inLines(notes, "reading the snapshot")) {
+      if (file.isPresent()) {
+        return reader.ofSnapshot(file.get(), point, notes);
+      }
+      try (BackupTarget open = new ShownTarget(reader.target.open(), () -> bar, "restoring")) {
+        return reader.ofBackups(reader.target.files(open), point, notes);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.quorate.tools.backup.BackupSource;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.Room;
 import io.quorate.tools.backup.ScratchFolder;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
@@ -70,6 +71,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
             new ScratchFolder(target.workDir(), spec.commandLine().getErr()::println)) {
       BackupFiles files = target.files(open);
       RestorePoint point = point(files, cluster.chains(files));
+      Room.checkRestore(files, point, target.workDir(), member.dataDir());
       err.println("restoring from the base " + point.chain().base().name());
       err.flush();
       Consumer<String> notes =

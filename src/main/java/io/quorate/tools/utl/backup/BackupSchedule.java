@@ -20,11 +20,25 @@ final class BackupSchedule implements AutoCloseable {
   private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
   private final ScheduledFuture<?> backups;
 
+  // Confined to the thread of the backups.
+  private boolean hasBegun;
+  private long dueNanos;
+
   /** Begins at once; {@code failures} gets a line for each failed backup. */
   BackupSchedule(Duration every, Task backup, Consumer<String> failures) {
     backups =
         threads.scheduleAtFixedRate(
-            () -> attempt(backup, failures), 0, every.toMillis(), TimeUnit.MILLISECONDS);
+            () -> takeTurn(every, backup, failures), 0, every.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Of the turns that a long backup has delayed, only the last is taken. */
+  private void takeTurn(Duration every, Task backup, Consumer<String> failures) {
+    boolean isFirst = !hasBegun;
+    dueNanos = (isFirst ? System.nanoTime() : dueNanos) + every.toNanos();
+    hasBegun = true;
+    if (isFirst || System.nanoTime() - dueNanos < 0) {
+      attempt(backup, failures);
+    }
   }
 
   private void attempt(Task task, Consumer<String> failures) {

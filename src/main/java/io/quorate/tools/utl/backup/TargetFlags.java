@@ -91,7 +91,8 @@ final class TargetFlags {
   @Option(
       names = "--work-dir",
       paramLabel = "DIR",
-      description = "directory for a temporary copy of the store; default ${DEFAULT-VALUE}")
+      description =
+          "directory for a temporary copy of the store, and for changes; default ${DEFAULT-VALUE}")
   private Path workDir = Path.of(System.getProperty("java.io.tmpdir"));
 
   /** Opens the target. */

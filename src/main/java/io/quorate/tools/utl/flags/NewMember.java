@@ -99,6 +99,11 @@ public final class NewMember {
       description = "accepted without effect")
   private String mapSize = "";
 
+  /** The data directory, or by default the directory in which it is created. */
+  public Path dataDir() {
+    return Path.of(dataDir);
+  }
+
   /** The value of {@code --wal-dir}. */
   public Optional<Path> walDir() {
     return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
@@ -159,8 +164,9 @@ public final class NewMember {
       }
       err.flush();
     } catch (DataDirException e) {
-      bar.end();
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    } finally {
+      bar.end();
     }
   }
 }

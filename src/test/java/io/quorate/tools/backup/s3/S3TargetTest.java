@@ -174,6 +174,15 @@ class S3TargetTest {
   }
 
   @Test
+  void choosesLargerPartsForAnObjectThatWouldHaveTooMany() throws Exception {
+    long claimed = 20_000L * TestOptions.PART_BYTES;
+    byte[] content = random(4 * TestOptions.PART_BYTES);
+    target.write("huge", BackupTarget.Content.sized(claimed, out -> out.write(content)));
+    assertThat(bucket.requests(Call.PART)).hasSize(2);
+    assertThat(read(target, "huge")).isEqualTo(content);
+  }
+
+  @Test
   void retriesByErrorCodeAndStatus() throws Exception {
     bucket.answer(Call.CREATE, error(503, "SlowDown"), Response.of(429, ""), Response.of(200, ""));
     bucket.answer(Call.PUT, error(400, "RequestTimeout"), Response.of(522, "<html>"));

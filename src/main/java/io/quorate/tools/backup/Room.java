@@ -1,0 +1,62 @@
+package io.quorate.tools.backup;
+
+import io.quorate.platform.files.Volume;
+import io.quorate.tools.cli.HumanBytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** Checks the free space before work on a whole store begins. */
+public final class Room {
+  private Room() {}
+
+  /**
+   * Checks that the volume of {@code dir}, which may not exist yet, has {@code bytes} free.
+   *
+   * @param what what needs them, for the message
+   */
+  public static void check(Path dir, long bytes, String what) throws BackupException {
+    long free = Volume.of(existing(dir)).freeBytes();
+    if (free < bytes) {
+      throw new BackupException(
+          "%s needs %s in %s, but only %s are free"
+              .formatted(what, HumanBytes.of(bytes), dir, HumanBytes.of(free)));
+    }
+  }
+
+  /**
+   * Checks the room to restore {@code point}: for its base in {@code workDir}, and for the base
+   * with all changes in {@code dataDir}.
+   */
+  public static void checkRestore(BackupFiles files, RestorePoint point, Path workDir, Path dataDir)
+      throws IOException {
+    BackupPart base = point.chain().base();
+    Map<String, Long> sizes = files.target().sizes(base.chainName());
+    long baseBytes = sizes.getOrDefault(base.name(), 0L);
+    long storeBytes =
+        baseBytes
+            + point.changes().stream()
+                .filter(part -> part.revision() <= point.revision())
+                .mapToLong(part -> sizes.getOrDefault(part.name(), 0L))
+                .sum();
+    check(workDir, baseBytes, "the copy of the base");
+    if (isOneVolume(existing(workDir), existing(dataDir))) {
+      check(dataDir, baseBytes + storeBytes, "the restored store with the copy of its base");
+    } else {
+      check(dataDir, storeBytes, "the restored store");
+    }
+  }
+
+  private static Path existing(Path dir) {
+    Path path = dir.toAbsolutePath();
+    Path parent = path.getParent();
+    return parent == null || Files.exists(path) ? path : existing(parent);
+  }
+
+  private static boolean isOneVolume(Path one, Path other) throws IOException {
+    return one.getFileSystem().supportedFileAttributeViews().contains("unix")
+        ? Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))
+        : one.equals(other);
+  }
+}
