@@ -27,10 +27,9 @@ public record Access(
     String key,
     String user,
     String password) {
-  /** The same for one endpoint. */
-  public Access at(String endpoint) {
-    return new Access(
-        List.of(endpoint), requiresTls, authorities, certificate, key, user, password);
+  /** The same for other endpoints. */
+  public Access at(List<String> others) {
+    return new Access(others, requiresTls, authorities, certificate, key, user, password);
   }
 
   /**

@@ -7,36 +7,57 @@ import io.quorate.base.EtcdError;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
+import io.quorate.client.Compare;
+import io.quorate.client.Compare.Field;
+import io.quorate.client.Compare.Is;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Maintenance.Hash;
 import io.quorate.client.Op;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
+import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.Watcher;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.tools.backup.ChangeSpool;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of the cluster that a migration writes to. Each revision of the source becomes one
- * transaction, so it gets the same revision here, as long as nobody else writes. One thread;
- * blocks.
+ * transaction, so it gets the same revision here, as long as nobody else writes.
+ *
+ * <p>Transactions are sent in batches, to share the syncs of the log. A member may reorder them, so
+ * each compares a key to see that the one before it was applied, and otherwise does nothing. One
+ * thread; blocks.
  */
-final class ClusterCopy {
+final class ClusterCopy implements AutoCloseable {
+  /** The most revisions in a batch. */
+  static final int BATCH_REVISIONS_MAX = 128;
+
+  /** A larger transaction has no comparisons, which could make it exceed a limit of the copy. */
+  private static final int GUARDED_BYTES_MAX = 256 << 10;
+
+  /** How long a batch waits for its member, before any member is tried. */
+  private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(10);
+
   /** How often a transaction is tried whose outcome is unknown. */
   private static final int ATTEMPTS_MAX = 10;
-
-  /** How often a hash is asked for if members lag; each attempt goes to the next one. */
-  private static final int HASH_ATTEMPTS_MAX = 100;
 
   /** The defaults of {@code --max-txn-ops} and {@code --max-request-bytes}. */
   private static final int DEFAULT_OPS_MAX = 128;
@@ -56,25 +77,22 @@ final class ClusterCopy {
   /** A read that only asks for the revision. */
   static final Range REVISION = Range.of("a").only(Range.Parts.COUNT);
 
-  /**
-   * Both clusters have the same keys at a revision.
-   *
-   * @param evidence how that is known, for the user
-   */
-  record Match(long revision, String evidence) {
-    @Override
-    public String toString() {
-      return "revision " + revision + ", " + evidence;
-    }
-  }
-
   private final Client from;
+  private final MigrationSide toSide;
   private final Client to;
   private final LeaseCopy leases;
 
-  ClusterCopy(Client from, Client to, LeaseCopy leases) {
+  /** A client of one member, whose single connection mostly keeps the order of a batch. */
+  private @Nullable Client member;
+
+  private int memberIndex;
+  private int batchRevisions = BATCH_REVISIONS_MAX;
+  private long compacted = 1;
+
+  ClusterCopy(Client from, MigrationSide toSide, LeaseCopy leases) {
     this.from = from;
-    this.to = to;
+    this.toSide = toSide;
+    this.to = toSide.client();
     this.leases = leases;
   }
 
@@ -83,62 +101,35 @@ final class ClusterCopy {
     return result(cluster.range(REVISION)).revision();
   }
 
-  /**
-   * Compares all keys up to {@code revision}: by their hashes, or else pair by pair.
-   *
-   * @throws CommandException if they differ, or a cluster has compacted the revision
-   */
-  Match compare(long revision) {
-    Optional<Hash> hash = commonHash(revision);
-    if (hash.isPresent()) {
-      return new Match(revision, "hash %08x".formatted(hash.get().hash()));
+  /** Whether {@code cluster} has compacted {@code revision}, which it has reached. */
+  static boolean isCompacted(Client cluster, long revision) {
+    try {
+      result(cluster.range(REVISION.at(revision)));
+      return false;
+    } catch (ClientException.Compacted e) {
+      return true;
     }
-    CompletionStage<Bytes> source = PairsDigest.of(from, revision);
-    CompletionStage<Bytes> copy = PairsDigest.of(to, revision);
-    if (!pairs("source", source, revision).equals(pairs("copy", copy, revision))) {
-      throw failed(
-          "the clusters differ at revision " + revision + ": they have different keys or values");
-    }
-    return new Match(revision, "compared without history");
   }
 
-  /**
-   * The hash of both clusters; empty if the hashes prove nothing. What the source has compacted is
-   * compacted here first, since they depend on it. For its compact revision, etcd refuses a hash or
-   * returns the one from before the compaction. And after a restore with {@code --bump-revision},
-   * which compacts, it hashes a row that no request shows.
-   */
-  private Optional<Hash> commonHash(long revision) {
-    Hash source;
-    Hash copy;
-    try {
-      source = hash(from, revision);
-      copy = hash(to, revision);
-      if (copy.compactRevision() < source.compactRevision()) {
-        result(to.compact(source.compactRevision(), true));
-        copy = hash(to, revision);
+  /** Compacts what the source has compacted, up to {@code copied}, or the quota would fill up. */
+  void followCompaction(long copied) {
+    long before = compacted;
+    compacted = isCompacted(from, copied) ? copied : compacted;
+    // No short call of etcd returns the compact revision.
+    for (long high = copied; compacted < high; ) {
+      long middle = compacted + (high - compacted) / 2;
+      if (isCompacted(from, middle)) {
+        compacted = middle + 1;
+      } else {
+        high = middle;
       }
-    } catch (ClientException.Compacted e) {
-      return Optional.empty();
     }
-    if (copy.compactRevision() != source.compactRevision()) {
-      return Optional.empty();
-    }
-    if (copy.hash() != source.hash() && source.compactRevision() <= 0) {
-      throw failed(
-          "the clusters differ at revision %d: their hashes are %08x and %08x"
-              .formatted(revision, source.hash(), copy.hash()));
-    }
-    return copy.hash() == source.hash() ? Optional.of(source) : Optional.empty();
-  }
-
-  private static Bytes pairs(String side, CompletionStage<Bytes> digest, long revision) {
     try {
-      return result(digest);
-    } catch (ClientException.Compacted e) {
-      throw failed(
-          "the %s has compacted revision %d: start over with a new snapshot"
-              .formatted(side, revision));
+      if (compacted > before) {
+        result(to.compact(compacted, false));
+      }
+    } catch (ClientException.Compacted | ClientException.Ambiguous e) {
+      // It is done already, or the next compaction includes it.
     }
   }
 
@@ -152,18 +143,6 @@ final class ClusterCopy {
                     .formatted(alarm.type()));
   }
 
-  private static Hash hash(Client cluster, long revision) {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        return result(cluster.maintenance().hashKv(revision));
-      } catch (ClientException.Refused e) {
-        if (attempt == HASH_ATTEMPTS_MAX || !e.error().equals(Optional.of(EtcdError.FUTURE_REV))) {
-          throw e;
-        }
-      }
-    }
-  }
-
   /** Checks that the copy is still at {@code copied}, the last revision that was applied here. */
   void checkAt(long copied) {
     long now = revision(to);
@@ -175,35 +154,151 @@ final class ClusterCopy {
   }
 
   /**
-   * Applies all changes of one revision.
+   * Applies the first of {@code revisions}, and perhaps some that follow it.
    *
-   * @throws CommandException if the transaction would get or has got another revision
+   * @param revisions the writes of each, beginning with the next revision of the copy
+   * @return how many were applied, at least one
+   * @throws CommandException if a transaction would get or has got another revision
    */
-  void apply(long revision, List<Change> changes) {
-    for (Change change : changes) {
-      if (change.kv().lease() != 0) {
-        leases.require(change.kv().lease());
+  int apply(List<List<MvccKeyValue>> revisions) {
+    List<Txn> batch = batch(revisions.subList(0, Math.min(revisions.size(), batchRevisions)));
+    revisions.stream()
+        .limit(batch.size())
+        .flatMap(List::stream)
+        .filter(pair -> pair.lease() != 0)
+        .forEach(pair -> leases.require(pair.lease()));
+    int applied = batch.size() > 1 ? send(batch, revisions) : 0;
+    for (int attempt = 0; applied == 0; attempt++) {
+      if (attempt == ATTEMPTS_MAX) {
+        throw failed("revision " + revisionOf(revisions.get(0)) + " could not be copied");
       }
+      applied = send(batch.subList(0, 1), revisions);
     }
-    Txn txn = Txn.when().then(changes.stream().map(ClusterCopy::op).toArray(Op[]::new));
-    long reached = 0;
-    for (int attempt = 1; reached == 0; attempt++) {
+    batchRevisions =
+        Math.min(
+            BATCH_REVISIONS_MAX,
+            applied < batch.size() ? 2 * applied : Math.max(batchRevisions, 2 * applied));
+    return applied;
+  }
+
+  /** The transactions for as many of {@code revisions} as cannot be applied out of order. */
+  static List<Txn> batch(List<List<MvccKeyValue>> revisions) {
+    List<Txn> batch = new ArrayList<>();
+    Set<Bytes> written = new HashSet<>();
+    Optional<Compare> isNext = Optional.empty();
+    for (List<MvccKeyValue> pairs : revisions) {
+      Txn txn = Txn.when().then(pairs.stream().map(ClusterCopy::op).toArray(Op[]::new));
+      if (requestBytes(pairs) > GUARDED_BYTES_MAX) {
+        return batch.isEmpty() ? List.of(txn) : batch;
+      }
+      MvccKeyValue own =
+          pairs.stream().filter(kv -> !kv.isTombstone()).findFirst().orElse(pairs.get(0));
+      List<Compare> compares = new ArrayList<>();
+      isNext.ifPresent(compares::add);
+      // An attempt without a response may still be applied.
+      compares.add(Compare.number(own.key(), Field.MOD_REVISION, Is.LESS, own.modRevision()));
+      if (own.isTombstone()) {
+        compares.add(Compare.exists(own.key()));
+      }
+      batch.add(new Txn(compares, txn.then(), List.of()));
+      if (own.isTombstone() && written.contains(own.key())) {
+        // The key may also be missing because this batch has not created it yet.
+        return batch;
+      }
+      isNext = Optional.of(Compare.unchanged(own.key(), own.isTombstone() ? 0 : own.modRevision()));
+      pairs.forEach(pair -> written.add(pair.key()));
+    }
+    return batch;
+  }
+
+  /** Returns how many of {@code batch} are applied afterwards. */
+  private int send(List<Txn> batch, List<List<MvccKeyValue>> revisions) {
+    boolean isAlone = batch.size() == 1;
+    Client client = isAlone ? to : member();
+    List<CompletionStage<TxnResult>> calls = batch.stream().map(client::txn).toList();
+    int applied = 0;
+    boolean isInDoubt = false;
+    for (int i = 0; i < calls.size(); i++) {
       try {
-        reached = result(to.txn(txn)).revision();
-      } catch (ClientException.Ambiguous e) {
-        if (attempt == ATTEMPTS_MAX) {
-          throw failed("revision " + revision + " could not be copied: " + e.getMessage());
+        TxnResult outcome = result(calls.get(i));
+        if (outcome.succeeded()) {
+          checkBecame(revisionOf(revisions.get(i)), outcome.revision());
+          applied += applied == i ? 1 : 0;
         }
-        long now = revision(to);
-        reached = now < revision ? 0 : now;
       } catch (ClientException.Refused e) {
-        throw failed(refusal(revision, changes, e));
+        if (isAlone) {
+          throw failed(refusal(revisions.get(0), e));
+        }
+      } catch (ClientException.Ambiguous | ClientException.Unavailable e) {
+        if (isAlone && e instanceof ClientException.Unavailable) {
+          throw e;
+        }
+        isInDoubt = true;
       }
     }
+    if (isInDoubt && !isAlone) {
+      close();
+    }
+    if (isInDoubt || applied == 0) {
+      for (long now = revision(to);
+          applied < batch.size() && revisionOf(revisions.get(applied)) <= now;
+          applied++) {
+        checkHas(revisions.get(applied));
+      }
+    }
+    return applied;
+  }
+
+  private Client member() {
+    if (member == null) {
+      String endpoint = toSide.endpoints().get(memberIndex++ % toSide.endpoints().size());
+      member =
+          toSide
+              .builder()
+              .apply(List.of(endpoint))
+              .sendingInOrder()
+              .callTimeout(BATCH_TIMEOUT)
+              .open();
+    }
+    return member;
+  }
+
+  private void checkBecame(long revision, long reached) {
     if (reached != revision) {
       throw failed(
           "revision %d of the source became %d: %s; start over"
               .formatted(revision, reached, expiry(revision).orElse(OTHER_WRITER)));
+    }
+  }
+
+  /** Checks that the copy has the writes of one revision, which it has reached. */
+  void checkHas(List<MvccKeyValue> pairs) {
+    long revision = revisionOf(pairs);
+    Map<Bytes, List<MvccKeyValue>> expected = new TreeMap<>();
+    pairs.forEach(pair -> expected.put(pair.key(), pair.isTombstone() ? List.of() : List.of(pair)));
+    Map<Bytes, List<MvccKeyValue>> found =
+        Calls.each(
+            expected.keySet(),
+            key ->
+                to.range(Range.of(key).at(revision))
+                    .thenApply(one -> one.kvs().stream().map(ChangeSpool::pair).toList()));
+    if (!found.equals(expected)) {
+      throw failed(
+          "the copy has another revision %d than the source: %s; start over"
+              .formatted(revision, expiry(revision).orElse(OTHER_WRITER)));
+    }
+  }
+
+  static long revisionOf(List<MvccKeyValue> pairs) {
+    return pairs.get(0).modRevision();
+  }
+
+  /** Closes the connection for batches; the next one goes to another member. */
+  @Override
+  public void close() {
+    if (member != null) {
+      member.close();
+      member = null;
     }
   }
 
@@ -251,10 +346,10 @@ final class ClusterCopy {
   }
 
   /** Names both limits, since a large deletion usually exceeds both. */
-  private static String refusal(long revision, List<Change> changes, ClientException.Refused e) {
+  private static String refusal(List<MvccKeyValue> changes, ClientException.Refused e) {
     String line =
         "revision %d has %d changes, and was refused: %s"
-            .formatted(revision, changes.size(), e.getMessage());
+            .formatted(revisionOf(changes), changes.size(), e.getMessage());
     boolean exceedsLimit =
         e.error().equals(Optional.of(EtcdError.TOO_MANY_OPS))
             || e.error().equals(Optional.of(EtcdError.REQUEST_TOO_LARGE))
@@ -262,19 +357,25 @@ final class ClusterCopy {
     if (!exceedsLimit) {
       return line;
     }
-    long bytes = REQUEST_OVERHEAD_BYTES;
-    for (Change change : changes) {
-      bytes += OP_OVERHEAD_BYTES + change.key().size() + change.kv().value().size();
-    }
+    long bytes = requestBytes(changes);
     return "%s; start the members of the copy with at least --max-txn-ops=%d --max-request-bytes=%d"
         .formatted(
             line, Math.max(changes.size(), DEFAULT_OPS_MAX), Math.max(bytes, DEFAULT_BYTES_MAX));
   }
 
-  private static Op op(Change change) {
-    return change.isDelete()
-        ? Delete.of(Interval.of(change.key()))
-        : Put.of(change.key(), change.kv().value()).withLease(change.kv().lease());
+  /** An upper bound of the size of a transaction without comparisons. */
+  static long requestBytes(List<MvccKeyValue> pairs) {
+    long bytes = REQUEST_OVERHEAD_BYTES;
+    for (MvccKeyValue pair : pairs) {
+      bytes += OP_OVERHEAD_BYTES + pair.key().size() + pair.value().size();
+    }
+    return bytes;
+  }
+
+  private static Op op(MvccKeyValue pair) {
+    return pair.isTombstone()
+        ? Delete.of(Interval.of(pair.key()))
+        : Put.of(pair.key(), pair.value()).withLease(pair.lease());
   }
 
   static CommandException failed(String why) {

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.migrate;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.cli.CommandException;
@@ -11,6 +12,7 @@ import io.quorate.tools.utl.flags.TimeSpan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,19 +31,21 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Replicates a running cluster to a copy of it, until clients can switch over.",
-      "The copy starts from a snapshot of the source: imported from etcd, or exported to"
-          + " it. Each",
-      "revision of the source gets the same revision in the copy, which nobody else may write to.",
+      "Start it first. Then start the copy from a snapshot of the source: imported from etcd, or",
+      "exported to it. Each revision of the source gets the same revision in the copy, which",
+      "nobody else may write to.",
       "Once the copy has caught up, press Enter for the cutover. Without --fence, stop all writers",
       "of the source first. The command succeeds only if keys, leases, users and roles are then",
       "equal. Changes of users, roles and alarms after the snapshot are not copied.",
       ""
     })
 public final class MigrateCommand implements Callable<Integer> {
-  /** The time-out of a call: hashing a large store takes long, and the copy may still start. */
+  /** The time-out of a call: that long, a cluster may be out of reach. */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
 
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+  private static final Duration FINAL_COMPARISON_MAX = Duration.ofSeconds(2);
 
   /** Three times the interval at which an idle kube-apiserver writes. */
   private static final Duration WATCH_IN_SCRIPTS = Duration.ofSeconds(30);
@@ -127,6 +131,12 @@ public final class MigrateCommand implements Callable<Integer> {
       })
   private Optional<String> watchFor = Optional.empty();
 
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      description = "directory for the changes that are not copied yet; default ${DEFAULT-VALUE}")
+  private Path workDir = Path.of(System.getProperty("java.io.tmpdir"));
+
   private final AtomicInteger enters = new AtomicInteger();
   private volatile boolean hasInputEnded;
 
@@ -148,7 +158,8 @@ public final class MigrateCommand implements Callable<Integer> {
         say(lifted ? "the fence is lifted" : "the source has no fence");
       } else {
         migrate(
-            new MigrationSide("--from", sourceClient, from, url -> open(source.at(url))), watched);
+            new MigrationSide("--from", sourceClient, from, urls -> builder(source.at(urls))),
+            watched);
       }
       return 0;
     } catch (IllegalArgumentException e) {
@@ -164,16 +175,17 @@ public final class MigrateCommand implements Callable<Integer> {
   private void migrate(MigrationSide source, Optional<Duration> watched)
       throws InterruptedException {
     Access copy = new Access(to, false, toAuthorities, toCertificate, toKey, toUser, "");
-    try (Client copyClient = open(copy)) {
+    try (Client copyClient = open(copy);
+        Migration migration =
+            new Migration(
+                source,
+                new MigrationSide("--to", copyClient, to, urls -> builder(copy.at(urls))),
+                workDir,
+                new Migration.Times(REPORT_INTERVAL, FINAL_COMPARISON_MAX),
+                this::say)) {
       countEnters(System.in);
-      Migration migration =
-          new Migration(
-              source,
-              new MigrationSide("--to", copyClient, to, url -> open(copy.at(url))),
-              REPORT_INTERVAL,
-              this::say);
       BooleanSupplier isLast = () -> enters.get() > 0;
-      ClusterCopy.Match last = fence ? migration.runFenced(isLast) : migration.run(isLast);
+      KeyComparison.Match last = fence ? migration.runFenced(isLast) : migration.run(isLast);
       int entered = enters.get();
       say("equal at %s: point the clients to %s".formatted(last, String.join(",", to)));
       if (!fence) {
@@ -209,7 +221,11 @@ public final class MigrateCommand implements Callable<Integer> {
   }
 
   private static Client open(Access access) {
-    return access.builder().callTimeout(CALL_TIMEOUT).open();
+    return builder(access).open();
+  }
+
+  private static ClientBuilder builder(Access access) {
+    return access.builder().callTimeout(CALL_TIMEOUT);
   }
 
   /** Counts the lines of {@code in}. Its end is none, so that it cannot start a cutover. */

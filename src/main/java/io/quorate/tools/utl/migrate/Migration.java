@@ -2,22 +2,25 @@ package io.quorate.tools.utl.migrate;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
-import io.quorate.client.Change;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
-import io.quorate.client.Interval;
-import io.quorate.client.Watch;
-import io.quorate.client.WatchSignal;
+import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.ChangeSpool;
+import io.quorate.tools.backup.SpoolFiles;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.utl.migrate.ClusterCopy.Match;
+import io.quorate.tools.cli.HumanBytes;
+import io.quorate.tools.cli.ProgressBar;
+import io.quorate.tools.utl.migrate.KeyComparison.Match;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.Flow.Subscription;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
@@ -28,22 +31,38 @@ import org.jspecify.annotations.Nullable;
  * Copies what clients write to one cluster to another one, which began with its snapshot.
  *
  * <p>It says "equal" only if keys, leases, users and roles are, if the copy has no alarm, and if
- * both clusters are still at the compared revision afterwards.
+ * both clusters are still at the compared revision afterwards. All keys are compared once, while
+ * the source is still written. They stay equal as long as each revision is copied to the same one,
+ * so the cutover compares them again only if that is quick.
  */
-final class Migration {
-  /** The most signals of the watch that wait to be copied. */
-  private static final int SIGNALS_MAX = 16;
+final class Migration implements AutoCloseable {
+  /** The most heap that the writes of one revision may take, in bytes. */
+  private static final long REVISION_BYTES_MAX = 48L << 20;
+
+  /** No further revision is read from the spool while this many bytes wait to be copied. */
+  private static final long PENDING_BYTES_MAX = 2 << 20;
 
   /** How long to wait for a change before the source is asked for its revision. */
-  private static final long QUIET_MILLIS = 200;
+  private static final Duration QUIET = Duration.ofMillis(200);
+
+  /** The copy has caught up once a round of copying takes no longer than this. */
+  private static final Duration LAG_MAX = Duration.ofSeconds(1);
+
+  /** A compaction reads the whole store, so the copy gets one for this many reports at most. */
+  private static final int REPORTS_PER_COMPACTION = 3;
 
   /** How long the source has for its last response. */
   private static final long LAST_CHECK_SECONDS_MAX = 30;
 
   private static final int KEY_BYTES_SHOWN_MAX = 200;
 
-  /** A signal of the watch, or its end. */
-  private record Received(@Nullable WatchSignal signal, @Nullable Throwable failure) {}
+  /**
+   * The times of a migration.
+   *
+   * @param report how often the progress is told
+   * @param comparisonMax a comparison of all keys that has taken longer is not repeated
+   */
+  record Times(Duration report, Duration comparisonMax) {}
 
   /**
    * The outcome of a comparison in which the keys were equal.
@@ -59,64 +78,43 @@ final class Migration {
   private final Client to;
   private final LeaseCopy leases;
   private final ClusterCopy copy;
-  private final Duration reportInterval;
+  private final Path workDir;
+  private final Times times;
   private final Consumer<String> report;
-  private final BlockingQueue<Received> received = new ArrayBlockingQueue<>(SIGNALS_MAX + 1);
-  private final Receiver receiver = new Receiver();
+
+  /** The revisions after {@link #copied} that have left the spool. */
+  private final List<List<MvccKeyValue>> pending = new ArrayList<>();
+
+  private @Nullable Feed feed;
   private long copied;
+  private Optional<Match> verified = Optional.empty();
+  private boolean isComparisonQuick = true;
   private Bytes lastKey = Bytes.EMPTY;
   private long reportedNanos = System.nanoTime();
+  private long reports;
+
+  /** The changes of the source after revision {@code after}. */
+  private record Feed(long after, ChangeSpool spool, SpoolFiles.Reader reader) {}
 
   /**
-   * @param reportInterval how often the progress is told
-   * @param report receives lines for the user
+   * @param workDir a folder for the changes that are not copied yet
+   * @param report receives lines for the user, from any thread
    */
   Migration(
       MigrationSide fromSide,
       MigrationSide toSide,
-      Duration reportInterval,
+      Path workDir,
+      Times times,
       Consumer<String> report) {
     this.fromSide = fromSide;
     this.toSide = toSide;
     this.from = fromSide.client();
     this.to = toSide.client();
     this.leases = new LeaseCopy(from, to);
-    this.copy = new ClusterCopy(from, to, leases);
-    this.reportInterval = reportInterval;
+    this.copy = new ClusterCopy(from, toSide, leases);
+    this.workDir = workDir;
+    this.times = times;
     this.report = report;
-  }
-
-  /** Passes signals on, and requests as many as there is room for. */
-  private final class Receiver implements Subscriber<WatchSignal> {
-    private @Nullable Subscription subscription;
-
-    @Override
-    public void onSubscribe(Subscription given) {
-      subscription = given;
-      given.request(SIGNALS_MAX);
-    }
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      received.add(new Received(signal, null));
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      received.add(new Received(null, failure));
-    }
-
-    @Override
-    public void onComplete() {
-      received.add(new Received(null, new IllegalStateException("the watch has ended")));
-    }
-
-    void taken() {
-      Subscription active = subscription;
-      if (active != null) {
-        active.request(1);
-      }
-    }
   }
 
   /**
@@ -165,18 +163,31 @@ final class Migration {
 
   /** Catches up, and copies until {@code isLast}. */
   private void follow(BooleanSupplier isLast, String prompt) throws InterruptedException {
-    long aim = begin();
-    from.watch(Watch.of(Interval.all()).at(copied + 1)).subscribe(receiver);
-    copyUpTo(aim);
+    begin();
+    catchUp();
     boolean last = isLast.getAsBoolean();
-    if (!last) {
+    if (!last || verified.isEmpty()) {
       tell(compare());
+      catchUp();
+    }
+    if (!last) {
       report.accept("waiting for you: " + prompt);
     }
     while (!last) {
       copyNext();
       last = isLast.getAsBoolean();
     }
+    catchUp();
+  }
+
+  /** Copies until the copy is at most a moment behind; returns its revision. */
+  private long catchUp() {
+    long beginNanos;
+    do {
+      beginNanos = System.nanoTime();
+      copyUpTo(copied + behind());
+    } while (System.nanoTime() - beginNanos > LAG_MAX.toNanos());
+    return copied;
   }
 
   /** Copies until the source stands still for one comparison. */
@@ -191,48 +202,80 @@ final class Migration {
           leases.abandon();
           return conclude(found);
         }
-      } else if (System.nanoTime() - toldNanos >= reportInterval.toNanos()) {
+      } else if (System.nanoTime() - toldNanos >= times.report().toNanos()) {
         report.accept("waiting for the writers of the source to stop; one wrote " + shown(lastKey));
         toldNanos = System.nanoTime();
       }
     }
   }
 
-  private void copyUpTo(long revision) throws InterruptedException {
+  private void copyUpTo(long revision) {
     while (copied < revision) {
       copyNext();
     }
   }
 
-  private void copyNext() throws InterruptedException {
-    List<Change> all = nextChanges();
-    if (all.isEmpty()) {
+  private void copyNext() {
+    if (!hasPending()) {
       copy.checkAt(copied);
+      return;
     }
-    int begin = 0;
-    for (int i = 1; i <= all.size(); i++) {
-      if (i == all.size() || all.get(i).revision() != all.get(begin).revision()) {
-        copied = all.get(begin).revision();
-        lastKey = all.get(begin).key();
-        copy.apply(copied, all.subList(begin, i));
-        begin = i;
-        tellProgress();
-      }
-    }
+    List<List<MvccKeyValue>> applied = pending.subList(0, copy.apply(pending));
+    MvccKeyValue last = applied.get(applied.size() - 1).get(0);
+    applied.clear();
+    copied = last.modRevision();
+    lastKey = last.key();
+    feed().spool().files().release(copied);
+    tellProgress();
   }
 
-  /** Empty if the source is quiet. */
-  private List<Change> nextChanges() throws InterruptedException {
-    Received next = received.poll(QUIET_MILLIS, TimeUnit.MILLISECONDS);
-    if (next == null) {
-      return List.of();
+  /** Takes revisions from the spool; false if the source is quiet. */
+  private boolean hasPending() {
+    long bytes = pending.stream().mapToLong(ClusterCopy::requestBytes).sum();
+    try {
+      while (pending.size() < ClusterCopy.BATCH_REVISIONS_MAX && bytes < PENDING_BYTES_MAX) {
+        var next = feed().reader().next(pending.isEmpty() ? QUIET : Duration.ZERO);
+        if (next.isEmpty()) {
+          break;
+        }
+        pending.add(next.get());
+        bytes += ClusterCopy.requestBytes(next.get());
+      }
+    } catch (BackupException e) {
+      if (pending.isEmpty()) {
+        throw lost(e);
+      }
     }
-    receiver.taken();
-    if (next.failure() != null) {
-      throw ClusterCopy.failed(
-          "the watch on the source has failed: " + next.failure().getMessage());
+    return !pending.isEmpty();
+  }
+
+  private static CommandException lost(BackupException why) {
+    return ClusterCopy.failed("cannot follow the source: " + why.getMessage());
+  }
+
+  /** The last revision of the source that a compaction can no longer take away. */
+  long followed() {
+    return feed().spool().files().last();
+  }
+
+  private Feed feed() {
+    return Objects.requireNonNull(feed);
+  }
+
+  private void followSource(long after) {
+    close();
+    SpoolFiles files = new SpoolFiles(workDir, after);
+    ChangeSpool spool = ChangeSpool.follow(from, files, ChangeSpool.NEVER, REVISION_BYTES_MAX);
+    feed = new Feed(after, spool, files.read(after));
+  }
+
+  /** Stops following the source. */
+  @Override
+  public void close() {
+    copy.close();
+    if (feed != null) {
+      feed.spool().close();
     }
-    return next.signal() instanceof WatchSignal.Changes changes ? changes.changes() : List.of();
   }
 
   /**
@@ -241,9 +284,9 @@ final class Migration {
    */
   void watchSource(BooleanSupplier isOver) throws InterruptedException {
     while (!isOver.getAsBoolean()) {
-      List<Change> late = nextChanges();
-      if (!late.isEmpty()) {
-        throw missed(late.get(0).revision(), ", beginning with " + shown(late.get(0).key()));
+      if (hasPending()) {
+        MvccKeyValue late = pending.get(0).get(0);
+        throw missed(late.modRevision(), ", beginning with " + shown(late.key()));
       }
     }
     long last;
@@ -275,9 +318,14 @@ final class Migration {
     return GoText.quote(key.slice(0, Math.min(key.size(), KEY_BYTES_SHOWN_MAX)).toArray());
   }
 
-  /** Checks that the copy began with a snapshot of the source; returns the source's revision. */
-  private long begin() {
+  /** Checks that the copy began with a snapshot of the source. */
+  private void begin() throws InterruptedException {
+    if (!Files.isDirectory(workDir) || !Files.isWritable(workDir)) {
+      throw ClusterCopy.failed(workDir + " is not a writable directory; give another --work-dir");
+    }
+    followSource(ClusterCopy.revision(from));
     report.accept("waiting for the copy at " + String.join(",", toSide.endpoints()));
+    awaitCopy();
     // Before the checks, which may take longer than a lease lives.
     leases.keepPresent();
     checkNoAlarm();
@@ -286,14 +334,61 @@ final class Migration {
     copied = ClusterCopy.revision(to);
     try {
       behind();
-      copy.compare(copied);
+      joinSpool();
+      if (!ClusterCopy.isCompacted(from, copied)) {
+        compareKeys();
+      }
     } catch (CommandException differs) {
       String remedy = ": start over, and start the copy after \"waiting for the copy\"";
       throw copy.expiry(copied).map(cause -> ClusterCopy.failed(cause + remedy)).orElse(differs);
     }
-    long behind = behind();
-    report.accept("copying from revision " + copied + ", " + behind + " behind");
-    return copied + behind;
+    report.accept("copying from revision " + copied + ", " + behind() + " behind");
+  }
+
+  /** Waits as long as a snapshot and its import take, unless the changes cannot be kept. */
+  private void awaitCopy() throws InterruptedException {
+    SpoolFiles files = feed().spool().files();
+    CompletableFuture<?> asked = to.leases().list().toCompletableFuture();
+    while (true) {
+      try {
+        files.checkOpen();
+        asked.get(Math.max(times.report().toMillis(), LAG_MAX.toMillis()), TimeUnit.MILLISECONDS);
+        return;
+      } catch (BackupException e) {
+        throw lost(e);
+      } catch (TimeoutException e) {
+        report.accept(
+            "waiting for the copy, with %s of changes from revision %d to %d"
+                .formatted(HumanBytes.of(files.bytes()), feed().after(), followed()));
+      } catch (ExecutionException e) {
+        if (!(e.getCause() instanceof ClientException.Unavailable down)) {
+          return;
+        }
+        report.accept("Warning: the copy does not respond: " + down.getMessage());
+        Thread.sleep(LAG_MAX.toMillis());
+        asked = to.leases().list().toCompletableFuture();
+      }
+    }
+  }
+
+  /** Goes to the revision of the copy in the changes of the source. */
+  private void joinSpool() {
+    if (copied < feed().after()) {
+      if (ClusterCopy.isCompacted(from, copied)) {
+        throw ClusterCopy.failed(
+            "the source has compacted revision %d: start over, and run migrate before the snapshot"
+                .formatted(copied));
+      }
+      followSource(copied);
+    } else if (copied > feed().after()) {
+      Feed old = feed();
+      feed = new Feed(old.after(), old.spool(), old.spool().files().read(copied - 1));
+      while (!hasPending()) {
+        behind();
+      }
+      // It may be too late to compare all keys before the first write to the copy.
+      copy.checkHas(pending.remove(0));
+    }
   }
 
   private void checkNoAlarm() {
@@ -313,8 +408,21 @@ final class Migration {
     return source - copied;
   }
 
-  private Comparison compare() {
-    Match keys = copy.compare(copied);
+  /** Compares all keys, or relies on an earlier comparison. May copy more revisions. */
+  private Match compareKeys() throws InterruptedException {
+    if (verified.isPresent() && !isComparisonQuick) {
+      return verified.get().at(copied);
+    }
+    long beginNanos = System.nanoTime();
+    try (ProgressBar bar = ProgressBar.inLines(report, "comparing the keys")) {
+      verified = Optional.of(new KeyComparison(fromSide, toSide, bar).run(copied, this::catchUp));
+    }
+    isComparisonQuick = System.nanoTime() - beginNanos < times.comparisonMax().toNanos();
+    return verified.get();
+  }
+
+  private Comparison compare() throws InterruptedException {
+    Match keys = compareKeys();
     checkNoAlarm();
     Optional<String> ofLeases = leases.synchronize();
     Optional<String> ofAccounts =
@@ -347,8 +455,11 @@ final class Migration {
   }
 
   private void tellProgress() {
-    if (System.nanoTime() - reportedNanos >= reportInterval.toNanos()) {
+    if (System.nanoTime() - reportedNanos >= times.report().toNanos()) {
       leases.dropEnded();
+      if (++reports % REPORTS_PER_COMPACTION == 0) {
+        copy.followCompaction(copied);
+      }
       report.accept("copied up to revision " + copied + ", " + behind() + " behind");
       reportedNanos = System.nanoTime();
     }

@@ -3,9 +3,16 @@ package io.quorate.tools.utl.migrate;
 import static io.quorate.tools.utl.migrate.Calls.result;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
+import io.quorate.client.ClientException;
 import io.quorate.tools.cli.CommandException;
+import io.quorate.tools.cli.LongCall;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
@@ -13,10 +20,13 @@ import java.util.function.Function;
  *
  * @param flag the flag that names it
  * @param client a client of all endpoints
- * @param opener opens a client of one endpoint
+ * @param builder configures a client of some endpoints
  */
 record MigrationSide(
-    String flag, Client client, List<String> endpoints, Function<String, Client> opener) {
+    String flag,
+    Client client,
+    List<String> endpoints,
+    Function<List<String>, ClientBuilder> builder) {
   /** The TTL of the lease that tells two clusters apart; it is revoked at once. */
   private static final Duration PROBE_TTL = Duration.ofMinutes(1);
 
@@ -27,7 +37,7 @@ record MigrationSide(
    */
   static void check(MigrationSide from, MigrationSide to) {
     boolean sameId = from.clusterId() == to.clusterId();
-    try (Client first = to.opener.apply(to.endpoints.get(0))) {
+    try (Client first = to.open(to.endpoints.get(0))) {
       long probe = result(first.leases().grant(PROBE_TTL));
       try {
         for (String endpoint : to.others()) {
@@ -41,6 +51,25 @@ record MigrationSide(
       } finally {
         result(first.leases().revoke(probe));
       }
+    }
+  }
+
+  private Client open(String endpoint) {
+    return builder.apply(List.of(endpoint)).open();
+  }
+
+  /**
+   * The result of a call that reads the whole store. It is never sent twice for being slow, and
+   * lasts as long as the cluster responds.
+   */
+  <T> T callPatiently(Function<Client, CompletionStage<T>> call) throws InterruptedException {
+    Duration most = ClientBuilder.TIMEOUT_MAX;
+    try (Client patient = builder.apply(endpoints).callTimeout(most).attemptTimeout(most).open()) {
+      return LongCall.await(call.apply(patient), () -> client.range(ClusterCopy.REVISION));
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof ClientException known ? known : new CompletionException(e);
+    } catch (TimeoutException e) {
+      throw ClusterCopy.failed(flag + ": " + e.getMessage());
     }
   }
 
@@ -66,7 +95,7 @@ record MigrationSide(
   }
 
   private <T> T ask(String endpoint, Function<Client, T> question) {
-    try (Client member = opener.apply(endpoint)) {
+    try (Client member = open(endpoint)) {
       return question.apply(member);
     }
   }

@@ -5,15 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.Lease;
 import io.quorate.client.Put;
+import io.quorate.client.Txn;
+import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.SnapshotFixtures;
+import io.quorate.tools.backup.ChangeSpool;
+import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.utl.UtlRun;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,10 +28,13 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +53,7 @@ class MigrationTest {
   private final List<String> lines = new ArrayList<>();
   private final List<String> waits = new ArrayList<>();
   private final Map<String, String> endpoints = new TreeMap<>();
+  private Duration comparisonMax = HOUR;
   private Client source;
   private Client copy;
 
@@ -63,19 +73,33 @@ class MigrationTest {
   }
 
   private Client connect(String name) {
-    return Client.at(endpoints.get(name)).withoutMemberSync().callTimeout(WaitLimit.MAX).open();
+    return builder(List.of(name)).open();
+  }
+
+  private ClientBuilder builder(List<String> names) {
+    return Client.at(names.stream().map(endpoints::get).toList())
+        .withoutMemberSync()
+        .callTimeout(WaitLimit.MAX);
+  }
+
+  private Migration migration(
+      MigrationSide from, MigrationSide to, Duration interval, Consumer<String> report) {
+    Migration migration =
+        new Migration(from, to, dir, new Migration.Times(interval, comparisonMax), report);
+    open.add(0, migration);
+    return migration;
   }
 
   private MigrationSide from(String... names) {
-    return new MigrationSide("--from", source, List.of(names), this::connect);
+    return new MigrationSide("--from", source, List.of(names), this::builder);
   }
 
   private MigrationSide to(String... names) {
-    return new MigrationSide("--to", copy, List.of(names), this::connect);
+    return new MigrationSide("--to", copy, List.of(names), this::builder);
   }
 
   private void refused(MigrationSide from, MigrationSide to, String why) {
-    assertThatThrownBy(() -> new Migration(from, to, HOUR, lines::add).run(() -> true))
+    assertThatThrownBy(() -> migration(from, to, HOUR, lines::add).run(() -> true))
         .hasMessageMatching(why);
   }
 
@@ -93,8 +117,14 @@ class MigrationTest {
 
   /** Its results go to {@link #lines}, without what it waits for. */
   private Migration migration(Consumer<String> onLine) {
-    Consumer<String> report = line -> (line.startsWith("waiting for ") ? waits : lines).add(line);
-    return new Migration(from("source"), to("copy"), Duration.ZERO, report.andThen(onLine));
+    Consumer<String> report =
+        line -> {
+          // These appear only on a slow machine.
+          if (!line.matches("comparing the keys.*|waiting for the copy, .*")) {
+            (line.startsWith("waiting for ") ? waits : lines).add(line);
+          }
+        };
+    return migration(from("source"), to("copy"), Duration.ZERO, report.andThen(onLine));
   }
 
   private long migrate() throws Exception {
@@ -123,7 +153,8 @@ class MigrationTest {
     Consumer<String> writer =
         line -> {
           if (line.startsWith("copying")) {
-            result(source.put("b", "1"));
+            // A large revision is copied alone.
+            result(source.put("b", "1".repeat(300_000)));
             result(source.put("c", "1"));
           }
         };
@@ -192,7 +223,7 @@ class MigrationTest {
     String why = " names two clusters, \\w+ and \\w+: their cluster ids are \\w+ and \\w+";
     refused(from("source"), to("copy", "source"), "--to" + why);
     refused(from("source", "copy"), to("copy"), "--from" + why);
-    new Migration(from("source", "source"), to("copy", "copy"), HOUR, lines::add).run(() -> true);
+    migration(from("source", "source"), to("copy", "copy"), HOUR, lines::add).run(() -> true);
     assertThat(result(copy.leases().list())).isEmpty();
   }
 
@@ -269,6 +300,131 @@ class MigrationTest {
     result(source.put("e", "1"));
     result(source.compact(7, true));
     assertThatThrownBy(this::migrate).hasMessageStartingWith("the source has compacted revision 6");
+  }
+
+  /** Writes two revisions, and compacts the first once the migration has seen both. */
+  private void writeAndCompact(Migration migration) {
+    result(source.put("a", "1"));
+    long revision = result(source.put("a", "2")).revision();
+    await().until(() -> migration.followed() == revision);
+    result(source.compact(revision, true));
+    result(source.put("b", "1"));
+  }
+
+  @Test
+  void outlastsACompactionBetweenTheSnapshotAndTheStartOfTheCopy() throws Exception {
+    AtomicReference<Migration> migration = new AtomicReference<>();
+    migration.set(
+        migration(
+            line -> {
+              if (line.startsWith("waiting for the copy at")) {
+                List.of(source, copy).forEach(cluster -> result(cluster.put("snapshot", "1")));
+                writeAndCompact(migration.get());
+              }
+            }));
+    assertThat(migration.get().runFenced(() -> true).toString()).matches("revision 5, hash \\w+");
+  }
+
+  @Test
+  void writesNothingToAnotherClusterWhoseRevisionTheSourceHasCompacted() {
+    AtomicReference<Migration> migration = new AtomicReference<>();
+    migration.set(
+        migration(
+            line -> {
+              if (line.startsWith("waiting for the copy at")) {
+                result(copy.put("a", "other"));
+                writeAndCompact(migration.get());
+              }
+            }));
+    assertThatThrownBy(() -> migration.get().run(() -> true))
+        .hasMessageStartingWith("the copy has another revision 2 than the source");
+    assertThat(ClusterCopy.revision(copy)).isEqualTo(2);
+  }
+
+  @Test
+  void doesNotRepeatALongComparisonWhileWritersAreStopped() throws Exception {
+    comparisonMax = Duration.ZERO;
+    BooleanSupplier enterAfterAWrite = () -> result(source.put("a", "1")) != null;
+    assertThat(migration(line -> {}).runFenced(enterAfterAWrite).toString())
+        .matches("revision 2, hash \\w+ at revision 1 and the same changes since");
+  }
+
+  @Test
+  void comparesTheRemainingPairsAtALaterRevisionAfterACompaction() throws Exception {
+    for (Client cluster : List.of(source, copy)) {
+      result(cluster.put("a", "1"));
+      result(cluster.put("b", "1"));
+    }
+    result(source.compact(3, true));
+    try (ProgressBar bar = ProgressBar.inLines(line -> {}, "")) {
+      assertThat(new KeyComparison(from("source"), to("copy"), bar).run(2, () -> 3))
+          .hasToString("revision 3, compared without history");
+      assertThatThrownBy(() -> new KeyComparison(from("source"), to("copy"), bar).run(2, () -> 2))
+          .hasMessageStartingWith("the keys cannot be compared");
+    }
+  }
+
+  @Test
+  void compactsTheCopyAsFarAsTheSourceAndTheCopiedRevisionsAllow() {
+    for (int i = 0; i < 10; i++) {
+      List.of(source, copy).forEach(cluster -> result(cluster.put("a", "1")));
+    }
+    result(source.compact(8, true));
+    try (ClusterCopy keys = new ClusterCopy(source, to("copy"), new LeaseCopy(source, copy))) {
+      keys.followCompaction(5);
+      assertThat(result(copy.maintenance().hashKv(0)).compactRevision()).isEqualTo(5);
+      keys.followCompaction(11);
+      assertThat(result(copy.maintenance().hashKv(0)).compactRevision()).isEqualTo(8);
+    }
+  }
+
+  /** Puts and deletions of few keys, as the source has written them. */
+  private List<List<MvccKeyValue>> history(Random random, int count) {
+    List<List<MvccKeyValue>> revisions = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      String key = "k" + random.nextInt(3);
+      if (random.nextBoolean() && result(source.get(key)).isPresent()) {
+        long revision = result(source.delete(key)).revision();
+        revisions.add(List.of(MvccKeyValue.tombstone(Bytes.utf8(key), revision)));
+      } else {
+        result(source.put(key, "v" + i));
+        revisions.add(List.of(ChangeSpool.pair(result(source.get(key)).orElseThrow())));
+      }
+    }
+    return revisions;
+  }
+
+  @Test
+  void aBatchInAnyOrderAppliesOnlyTheNextRevisions() {
+    Random random = new Random(1);
+    List<List<MvccKeyValue>> revisions = history(random, 100);
+    for (int done = 0; done < revisions.size(); ) {
+      List<Txn> batch = ClusterCopy.batch(revisions.subList(done, Math.min(done + 6, 100)));
+      List<Txn> shuffled = new ArrayList<>(batch);
+      Collections.shuffle(shuffled, random);
+      int first = done;
+      for (Txn txn : shuffled) {
+        if (result(copy.txn(txn)).succeeded()) {
+          assertThat(txn).isSameAs(batch.get(done++ - first));
+          assertThat(result(copy.txn(txn)).succeeded()).as("a repetition").isFalse();
+        }
+      }
+    }
+    assertThat(result(copy.maintenance().hashKv(0)))
+        .isEqualTo(result(source.maintenance().hashKv(0)));
+  }
+
+  @Test
+  void goesOnAfterRevisionsThatWereAppliedWithoutAResponse() {
+    List<List<MvccKeyValue>> revisions = history(new Random(2), 40);
+    result(copy.txn(ClusterCopy.batch(revisions).get(0)));
+    try (ClusterCopy keys = new ClusterCopy(source, to("copy"), new LeaseCopy(source, copy))) {
+      while (!revisions.isEmpty()) {
+        revisions.subList(0, keys.apply(revisions)).clear();
+      }
+    }
+    assertThat(result(copy.maintenance().hashKv(0)))
+        .isEqualTo(result(source.maintenance().hashKv(0)));
   }
 
   @Test
