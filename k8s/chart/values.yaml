@@ -100,8 +100,8 @@ backup:
       memory: 512Mi
     limits:
       memory: 1Gi
-  # A backup that takes longer is stopped.
-  activeDeadlineSeconds: 3600
+  # A job that takes longer is stopped. If 0, an hour plus half an hour for each GiB of the quota.
+  activeDeadlineSeconds: 0
 
 # Backups to a volume instead, without encryption. Nothing restores them automatically.
 # The values of backup also apply to them, except for enabled and existingSecret.

@@ -61,7 +61,9 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
-      activeDeadlineSeconds: {{ $backup.activeDeadlineSeconds | default 3600 | int64 }}
+      {{- /* An hour, plus half an hour for each GiB of the quota. */}}
+      {{- $deadline := divf (include "quorate.quota" .) 1073741824 | ceil | int64 | mul 1800 | add 3600 }}
+      activeDeadlineSeconds: {{ $backup.activeDeadlineSeconds | default $deadline | int64 }}
       template:
         metadata:
           labels: {{ include "quorate.jobLabels" (list . "backup") }}
@@ -109,9 +111,7 @@ spec:
                 {{- end }}
           volumes:
             - name: tmp
-              emptyDir:
-                {{- /* Twice the quota, plus one GiB. */}}
-                sizeLimit: {{ divf (include "quorate.quota" .) 536870912 | ceil | int64 | add1 }}Gi
+              emptyDir: {}
             {{- if $recovery.enabled }}
             - name: snapshots
               persistentVolumeClaim:

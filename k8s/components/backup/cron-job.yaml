@@ -13,7 +13,9 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
-      activeDeadlineSeconds: 3600
+      # A backup fails by itself when it stops making progress. This only ends a pod that cannot
+      # start, which would block all later ones.
+      activeDeadlineSeconds: 86400
       template:
         metadata:
           labels:
@@ -85,10 +87,10 @@ spec:
                   mountPath: /etc/quorate/user-tls
                   readOnly: true
           volumes:
-            # Holds a copy of the store while a base is made.
+            # Holds a copy of the store while a base is made, and the changes meanwhile. The job
+            # checks the free space itself.
             - name: tmp
-              emptyDir:
-                sizeLimit: 9Gi
+              emptyDir: {}
             - name: backup
               secret:
                 secretName: quorate-backup

@@ -206,7 +206,11 @@ class ChartRenderingIT {
           .as(values)
           .contains("--quota-backend-bytes=4294967296");
       assertThat(Node.all(objects, "CronJob"))
-          .allSatisfy(job -> assertThat(job.text()).contains("Seconds=3600", "memory=1Gi"));
+          .allSatisfy(
+              job ->
+                  assertThat(job.text())
+                      .containsPattern("Seconds=(3600|10800)")
+                      .contains("memory=1Gi"));
     }
   }
 
@@ -233,6 +237,15 @@ class ChartRenderingIT {
     String values = kind + ".enabled=true,backup.keep=3,backup.baseEvery=6h,backup.keepFor=";
     assertThat(Node.only(helm.template("--set", values + period), "CronJob").text())
         .contains("--keep=3,", "--keep-for=" + period + ",", "--base-every=6h,");
+  }
+
+  @Test
+  void backupJobHasTimeAndRoomForALargeStore() {
+    String values = "backup.enabled=true,persistence.size=200Gi,quotaBackendBytes=" + (40L << 30);
+    Node job =
+        Node.only(helm.template("--set", values), "CronJob").at("spec", "jobTemplate", "spec");
+    assertThat(job.at("activeDeadlineSeconds").value()).isEqualTo(21 * 3600);
+    assertThat(job.text()).doesNotContain("sizeLimit");
   }
 
   @Test
