@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,9 @@ public final class Backup {
 
   /** A run has caught up once a round of changes takes no longer than this. */
   private static final Duration LAG_MAX = Duration.ofSeconds(5);
+
+  /** It also ends after a round of at most this, if rounds have stopped getting shorter. */
+  private static final Duration SLOW_LAG_MAX = Duration.ofSeconds(30);
 
   /** The most rounds in which a run tries to catch up. */
   private static final int ROUNDS_MAX = 20;
@@ -410,6 +414,7 @@ public final class Backup {
   private BackupPart catchUp(Stored from, Changes changes, long proved) throws IOException {
     Stored last = from;
     long trusted = proved;
+    Duration shortest = SLOW_LAG_MAX;
     try {
       for (int round = 0; round < ROUNDS_MAX; round++) {
         long revision = Math.max(cluster.revision(), last.part().revision());
@@ -425,9 +430,11 @@ public final class Backup {
           trusted = interruptions;
         }
         last = append(last, changes, steps, new Reached(begun, auth, compacted), onAdded);
-        if (isRecent(begun)) {
+        Duration lag = Duration.between(begun, clock.instant());
+        if (isRecent(begun) || (lag.compareTo(shortest) >= 0 && lag.compareTo(SLOW_LAG_MAX) <= 0)) {
           return last.part();
         }
+        shortest = Collections.min(List.of(shortest, lag));
       }
       notes.accept("Warning: the cluster writes faster than its changes are stored");
     } catch (BackupException.Discontinued e) {

@@ -112,6 +112,15 @@ class SlowBackupTest {
   }
 
   @Test
+  void endsOnceTheLatencyOfTheTargetIsAllThatIsLeft() throws Exception {
+    cluster.duringSnapshot = () -> pass(HOUR);
+    target.fault = request -> cluster.time = cluster.time.plusSeconds(4);
+    run();
+    assertThat(chains().get(0).changes()).hasSize(2);
+    assertThat(notes).isEmpty();
+  }
+
+  @Test
   void warnsIfTheTargetIsSlowerThanTheWrites() throws Exception {
     cluster.duringSnapshot = () -> pass(HOUR);
     target.fault = request -> pass(request.startsWith("write") ? HOUR : Duration.ZERO);
