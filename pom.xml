@@ -75,7 +75,7 @@
     <generated.messages>${build.folder}/generated-sources/messages</generated.messages>
 
     <!-- The JUnit tags of the suites, which mvn verify leaves out. SuitesTest checks their use. -->
-    <test.suites>artifacts | chaos | clients | console | etcd | java-client | kubernetes | load | member | seeded | simulation | soak | takeover | tools</test.suites>
+    <test.suites>artifacts | chaos | clients | console | etcd | java-client | kubernetes | large | load | member | seeded | simulation | soak | takeover | tools</test.suites>
     <test.groups/>
     <test.excluded.groups>slow | ${test.suites}</test.excluded.groups>
     <!-- These tests need Playwright, which only the suite console downloads. -->

@@ -63,6 +63,7 @@ jobs:
           - etcd
           - java-client
           - kubernetes
+          - large
           - load
           - member
           - seeded

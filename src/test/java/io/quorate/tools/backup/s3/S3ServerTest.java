@@ -8,9 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
-import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Programs;
 import io.quorate.testkit.Servers;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.utl.UtlRun;
@@ -23,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -33,65 +30,29 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
-/**
- * Against SeaweedFS, a real server that speaks S3, if {@code QUORATE_WEED} names its program or the
- * {@code PATH} has {@code weed}.
- */
+/** Against a real server. */
 @Tag("tools")
 class S3ServerTest {
   private static final String BUCKET = BucketStandIn.BUCKET;
   private static final byte[] LARGE = S3TargetTest.random(S3Upload.PART_BYTES + 5);
 
   @TempDir static Path folder;
-  private static Process server;
+  private static SeaweedFs server;
   private static String endpoint;
   private static Bucket bucket;
 
   @BeforeAll
   static void start() throws Exception {
-    Path program = Programs.require("weed", "QUORATE_WEED");
-    Path identities =
-        Files.writeString(
-            folder.resolve("identities.json"),
-            """
-            {"identities": [{"name": "q", "actions": ["Admin", "Read", "List", "Write"],
-              "credentials": [{"accessKey": "variable", "secretKey": "a/secret+key"}]}]}
-            """);
-    List<String> command = new ArrayList<>(List.of(program.toString(), "server", "-s3"));
-    command.addAll(List.of("-dir=" + folder, "-ip=127.0.0.1", "-ip.bind=127.0.0.1"));
-    command.addAll(List.of("-s3.config=" + identities, "-s3.iam=false", "-s3.port.iceberg=0"));
-    command.addAll(List.of("-master.telemetry=false", "-master.volumeSizeLimitMB=64"));
-    command.add("-volume.max=32");
-    List<Integer> ports = FreePorts.find(8);
-    List<String> services = List.of("s3", "master", "volume", "filer");
-    for (int i = 0; i < services.size(); i++) {
-      command.add("-%s.port=%d".formatted(services.get(i), ports.get(2 * i)));
-      command.add("-%s.port.grpc=%d".formatted(services.get(i), ports.get(2 * i + 1)));
-    }
-    endpoint = "http://127.0.0.1:" + ports.get(0);
-    server =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("log").toFile())
-            .start();
+    server = new SeaweedFs(folder);
+    server.awaitBucket();
+    endpoint = server.endpoint;
     bucket = new Bucket(options("").build(), SdkClients.PAUSES);
-    Awaitility.await()
-        .ignoreExceptions()
-        .until(() -> bucket.call("", s3 -> s3.listBuckets()) != null);
-    // It then keeps each version of an object, as for Object Lock at AWS.
-    bucket.call(
-        "", s3 -> s3.createBucket(to -> to.bucket(BUCKET).objectLockEnabledForBucket(true)));
-    // It accepts objects only once its volume server has registered.
-    BackupTarget probe = S3Target.open(options("probe").build());
-    Awaitility.await()
-        .ignoreExceptions()
-        .untilAsserted(() -> probe.write(UUID.randomUUID().toString(), out -> out.write(1)));
   }
 
   @AfterAll
   static void stop() throws Exception {
     if (server != null) {
-      server.destroyForcibly().waitFor();
+      server.close();
     }
   }
 
