@@ -95,6 +95,10 @@ public final class SimJournal {
     long from = random.chance(500) ? Math.max(0, hit.end() - TAIL_BYTES) : 0;
     long bit = from * Byte.SIZE + random.nextInt((int) (hit.end() - from) * Byte.SIZE);
     device.flip(hit.path(), bit);
+    if (bit % 2 == 0) {
+      // The synced offset is often at the very end, and would then reveal any damage by itself.
+      device.delete(SyncedOffset.pathIn(SETTINGS.directory()));
+    }
     return "bit " + bit + " of " + hit.path() + ", which ends at " + hit.end();
   }
 }
