@@ -14,8 +14,9 @@ spec:
     spec:
       backoffLimit: 0
       # A backup fails by itself when it stops making progress. This only ends a pod that cannot
-      # start, which would block all later ones.
-      activeDeadlineSeconds: 86400
+      # start, which would block all later ones. Allow an hour, plus half an hour for each GiB of
+      # the quota.
+      activeDeadlineSeconds: 10800
       template:
         metadata:
           labels:
