@@ -108,8 +108,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     default void compacted(long at) {}
 
     /**
-     * The revision up to which it has all that it will get, but at most {@code at}. That is {@code
-     * at} if it is too slow to wait for.
+     * Returns the revision up to which the compaction at {@code at} may remove rows. That is the
+     * revision that the archive has copied so far, but at most {@code at}. If the archive is off,
+     * or its copy has timed out, the result is {@code at}, so that the compaction stops waiting.
      */
     long settledTo(long at);
   }
