@@ -51,7 +51,7 @@ public final class PartialMessage {
   /**
    * Copies the next part.
    *
-   * @param expected the size of the whole message, or a bound for it
+   * @param expected the size of the whole message, or a guess, which the message may outgrow
    * @throws EtcdException "too many requests" if there is no room, or "request is too large" if
    *     there never will be
    */
@@ -59,8 +59,8 @@ public final class PartialMessage {
     if (from == to) {
       return;
     }
-    expectedBytes = expected;
-    if (expected > SMALL_BYTES_MAX && neededBytes() > whole.messageBytesMax()) {
+    expectedBytes = Math.max(expected, (long) size + to - from);
+    if (expectedBytes > SMALL_BYTES_MAX && neededBytes() > whole.messageBytesMax()) {
       clear();
       throw new EtcdException(
           EtcdError.Code.RESOURCE_EXHAUSTED,

@@ -75,6 +75,9 @@ public final class HeapAccount implements MetricsSource {
   /** They are due only if a holder has more than the reserve divided by this. */
   private static final int EVICTABLE_DIVISOR = 8;
 
+  /** The connections of an idle member are assumed to hold the reserve divided by this. */
+  private static final int IDLE_DIVISOR = 8;
+
   private record Tracked(HeapClaim claim, LongSupplier bytes) {}
 
   final Balances used = new Balances();
@@ -196,9 +199,10 @@ public final class HeapAccount implements MetricsSource {
     return used.of(Kind.TRANSIENT) + added <= (roomForCalls() - reserveBytes) / 2;
   }
 
-  /** The largest message that {@link #admits} while nothing else is held. */
+  /** The largest message that {@link #admits} on an idle member, which has a few connections. */
   long messageBytesMax() {
-    return incomingBytesMax(clientBytes) / (FREE_MULTIPLE + 1) * FREE_MULTIPLE;
+    long room = clientBytes - reserveBytes / IDLE_DIVISOR;
+    return incomingBytesMax(room) / (FREE_MULTIPLE + 1) * FREE_MULTIPLE;
   }
 
   long callBytesMax() {

@@ -35,6 +35,12 @@ class HeapAccountTest {
     return Stream.generate(() -> fill(account.newHolder(), use, step)).limit(20).toList();
   }
 
+  @Test
+  void theLargestMessageIsAdmittedBesideAFewConnections() {
+    account.newHolder().claim(HeapUse.CONNECTIONS).add(MIB);
+    assertThat(admitsNewcomer(HeapUse.PARTIAL_REQUESTS, account.messageBytesMax())).isTrue();
+  }
+
   private boolean admitsNewcomer(HeapUse use, long bytes) {
     try (HeapClaim claim = account.newHolder().claim(use)) {
       return claim.tryAdd(bytes);

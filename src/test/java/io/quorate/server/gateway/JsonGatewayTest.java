@@ -315,11 +315,18 @@ class JsonGatewayTest {
   @ValueSource(ints = {30_000, 3_000_000})
   void aDocumentOfUnknownSizeNeedsNoRoomForTheLargestRequest(int keyBytes) throws Exception {
     byte[] body = utf8(rangeBody("k".repeat(keyBytes)));
-    assertThat(
-            sendToSmallHeap(
-                    HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
-                .statusCode())
-        .isEqualTo(200);
+    assertThat(sendToSmallHeap(withoutLength(body)).statusCode()).isEqualTo(200);
+  }
+
+  private static HttpRequest.BodyPublisher withoutLength(byte[] body) {
+    return HttpRequest.BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body));
+  }
+
+  @Test
+  void aDocumentOfUnknownSizeThatOutgrowsTheHeapIsNotToBeRetried() throws Exception {
+    byte[] body = utf8(rangeBody("k".repeat(6_000_000)));
+    assertThat(sendToSmallHeap(withoutLength(body)).body())
+        .contains("request is too large for the heap");
   }
 
   @Test
