@@ -31,6 +31,9 @@ public final class FeatureGates {
           "StopGRPCServiceOnDefrag",
           "TxnModeWriteWithSharedBuffer");
 
+  /** Gates of etcd 3.8, which are accepted but are not among the metrics of this version. */
+  private static final Set<String> LATER = Set.of("NonBlockingDefrag");
+
   /** These are enabled by default, the others are not. */
   private static final Set<String> BETA =
       Set.of("FastLeaseKeepAlive", "TxnModeWriteWithSharedBuffer");
@@ -75,7 +78,7 @@ public final class FeatureGates {
       gates.put(name, isTrue(name, pair.substring(equals + 1).strip()));
     }
     for (String name : gates.keySet()) {
-      if (!NAMES.contains(name)) {
+      if (!NAMES.contains(name) && !LATER.contains(name)) {
         throw new BadValueException("unrecognized feature gate: " + name);
       }
     }

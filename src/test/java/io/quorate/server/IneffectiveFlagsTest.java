@@ -80,6 +80,12 @@ class IneffectiveFlagsTest {
   }
 
   @Test
+  void theGateForDefragmentationOfEtcd38IsAccepted() {
+    assertThat(named(run(Map.of(), List.of("--feature-gates=NonBlockingDefrag=false"))))
+        .isEqualTo("\"feature-gates\"");
+  }
+
+  @Test
   void defaultsAreNotNamed() {
     assertThat(
             run(
