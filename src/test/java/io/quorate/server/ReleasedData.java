@@ -17,7 +17,9 @@ public enum ReleasedData {
   AT_30EF7B04,
   AT_014E9C08,
   /** The first with a snapshot in the format of etcd, and with a checkpoint of the lease. */
-  AT_6BCEE727;
+  AT_6BCEE727,
+  /** The code of 0.5.0, whose backups have a retention policy. */
+  AT_861DB583;
 
   private Path file(String name) {
     return Path.of(

@@ -160,7 +160,13 @@ class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"BEFF47E1, 2", "AT_30EF7B04, 3", "AT_014E9C08, 4", "AT_6BCEE727, 4"})
+  @CsvSource({
+    "BEFF47E1, 2",
+    "AT_30EF7B04, 3",
+    "AT_014E9C08, 4",
+    "AT_6BCEE727, 4",
+    "AT_861DB583, 4"
+  })
   void opensUsersAndTheWritesOfAUser(ReleasedData release, int format) throws Exception {
     release.unzip("users.zip", dir);
     assertThat(identity()).startsWith("format=" + format + "\n");
