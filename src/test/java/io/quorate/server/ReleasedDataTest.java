@@ -205,6 +205,16 @@ class ReleasedDataTest {
   }
 
   @Test
+  void saysThatATargetHasTheBackupsOfSeveralClusters() throws Exception {
+    String target = "--target=" + dir.resolve("chain");
+    ReleasedData.AT_861DB583.unzip("chain.zip", dir);
+    assertThat(UtlRun.ok("backup", "verify", target)).doesNotContain("--cluster-id");
+    ReleasedData.AT_6BCEE727.unzip("chain.zip", dir);
+    assertThat(UtlRun.of("backup", "restore", target, "--time=2027-01-03T00:00:00Z").text())
+        .contains("to use those of another cluster, pass --cluster-id", "the first backup is from");
+  }
+
+  @Test
   void replaysTheLogBeforeItRestoresADroppedKey() throws Exception {
     ReleasedData.BEFF47E1.unzip("created-again.zip", dir);
     try (TestMember member = start();

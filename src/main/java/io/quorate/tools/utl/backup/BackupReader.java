@@ -119,7 +119,7 @@ public final class BackupReader {
 
   private KeyState ofBackups(BackupFiles files, Point point, Consumer<String> notes)
       throws IOException {
-    List<Chain> chains = cluster.chains(files);
+    List<Chain> chains = cluster.chains(files, notes);
     if (point.time().isEmpty() && point.revision() <= 0) {
       notes.accept("Reading the last backup...");
       return choose(

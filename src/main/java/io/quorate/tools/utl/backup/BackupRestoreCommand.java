@@ -70,15 +70,14 @@ final class BackupRestoreCommand implements Callable<Integer> {
         ScratchFolder scratch =
             new ScratchFolder(target.workDir(), spec.commandLine().getErr()::println)) {
       BackupFiles files = target.files(open);
-      RestorePoint point = point(files, cluster.chains(files));
-      Room.checkRestore(files, point, target.workDir(), member.dataDir());
-      err.println("restoring from the base " + point.chain().base().name());
-      err.flush();
       Consumer<String> notes =
           note -> {
             err.println(note);
             err.flush();
           };
+      RestorePoint point = point(files, cluster.chains(files, notes));
+      Room.checkRestore(files, point, target.workDir(), member.dataDir());
+      notes.accept("restoring from the base " + point.chain().base().name());
       member.create(
           scratch.snapshot(),
           (snapshot, skipHashCheck) ->

@@ -42,7 +42,7 @@ final class BackupVerifyCommand implements Callable<Integer> {
     try (BackupTarget open = target.open()) {
       BackupFiles files = target.files(open);
       int bad = 0;
-      List<Chain> chains = cluster.chains(files);
+      List<Chain> chains = cluster.chains(files, spec.commandLine().getErr()::println);
       for (Chain chain : chains) {
         String result;
         try {

@@ -35,10 +35,12 @@ final class ChainFlags {
     return backup.isPresent();
   }
 
-  /** The chosen chains, at least one. */
-  List<Chain> chains(BackupFiles files) throws IOException {
+  /**
+   * The chosen chains, at least one. {@code notes} hears if the choice of a cluster is implicit.
+   */
+  List<Chain> chains(BackupFiles files, Consumer<String> notes) throws IOException {
     List<BackupPart> parts = files.list();
-    return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts);
+    return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts, notes);
   }
 
   /** The state of {@code chains} at {@code moment}; {@code warnings} hears of a gap before it. */
@@ -71,7 +73,8 @@ final class ChainFlags {
         .orElseThrow(() -> new BackupException("a part before " + name + " is missing"));
   }
 
-  private List<Chain> ofCluster(List<BackupPart> parts) throws BackupException {
+  private List<Chain> ofCluster(List<BackupPart> parts, Consumer<String> notes)
+      throws BackupException {
     List<Chain> all = Chain.of(parts);
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
@@ -89,6 +92,11 @@ final class ChainFlags {
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
       throw new BackupException("there is no base of cluster " + Long.toHexString(chosen));
+    }
+    if (clusterId.isEmpty() && chains.size() < all.size()) {
+      notes.accept(
+          "using the backups of cluster %s; to use those of another cluster, pass --cluster-id"
+              .formatted(chains.get(0).base().clusterText()));
     }
     return chains;
   }
