@@ -86,16 +86,18 @@ final class StartMonitor implements AutoCloseable {
     }
     ticks++;
     idleTicks = now.equals(last) ? idleTicks + 1 : 0;
-    if (now.steps() != last.steps()) {
-      extendTimeout.accept(LongWork.STUCK_AFTER);
-      if (ticks >= nextLogTick && now.task() != null) {
-        nextLogTick = ticks + LOG_TICKS;
-        LOG.atInfo().addKeyValue("progress", String.valueOf(now.task())).log("still starting");
-      }
-    }
+    boolean hasAdvanced = now.steps() != last.steps();
     last = now;
+    if (hasAdvanced) {
+      extendTimeout.accept(LongWork.STUCK_AFTER);
+    }
     if (ticks >= OPEN_TICKS && idleTicks == 0 && state == State.WATCHING) {
       openPorts();
+    }
+    // After the ports have opened, so that whoever reads this line can probe them.
+    if (hasAdvanced && ticks >= nextLogTick && now.task() != null) {
+      nextLogTick = ticks + LOG_TICKS;
+      LOG.atInfo().addKeyValue("progress", String.valueOf(now.task())).log("still starting");
     }
     // Later the member may wait for a quorum, and logs that itself.
     if (idleTicks == STUCK_TICKS && state != State.RELEASED) {
