@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.javadsl.BidiFlow;
@@ -84,7 +85,9 @@ class HandshakesTest {
     Client client =
         Source.<ByteString>queue(1)
             .viaMat(
-                server.join(BidiFlow.fromGraph(stage)),
+                server.join(
+                    BidiFlow.<ByteString, ByteString, ByteString, ByteString, NotUsed>fromGraph(
+                        stage)),
                 (sends, ended) -> new Client(sends, ended.toCompletableFuture()))
             .to(Sink.ignore())
             .run(SYSTEM);

@@ -76,6 +76,13 @@ class TlsStageTest {
     };
   }
 
+  /** The variable spares javac 17 a nested inference, which fails in some runs. */
+  private static Flow<ByteString, ByteString, NotUsed> echoThrough(TlsStage stage) {
+    BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> tls =
+        BidiFlow.fromGraph(stage);
+    return Flow.of(ByteString.class).join(tls);
+  }
+
   /** A server that replies without TLS to who speaks without it, and does not create an engine. */
   @Test
   void passesPlainTextWhereItIsAllowed() throws Exception {
@@ -88,8 +95,7 @@ class TlsStageTest {
             Handshakes.CLIENT,
             session -> {});
     ByteString said = some(BYTES);
-    Flow<ByteString, ByteString, NotUsed> server =
-        Flow.of(ByteString.class).join(BidiFlow.fromGraph(either));
+    Flow<ByteString, ByteString, NotUsed> server = echoThrough(either);
     CompletionStage<ByteString> received =
         Source.single(ByteString.fromString("GET "))
             .concat(pieces(said))
@@ -107,8 +113,7 @@ class TlsStageTest {
             tlsContext::serverEngine,
             Handshakes.CLIENT,
             session -> protocol.set(session.getProtocol()));
-    Flow<ByteString, ByteString, NotUsed> echo =
-        Flow.of(ByteString.class).join(BidiFlow.fromGraph(either));
+    Flow<ByteString, ByteString, NotUsed> echo = echoThrough(either);
     ByteString said = some(BYTES);
     CompletionStage<ByteString> received =
         pieces(said)
@@ -277,8 +282,7 @@ class TlsStageTest {
               tlsContext::serverEngine,
               Handshakes.CLIENT,
               session -> {});
-      Flow<ByteString, ByteString, NotUsed> echo =
-          Flow.of(ByteString.class).join(BidiFlow.fromGraph(either));
+      Flow<ByteString, ByteString, NotUsed> echo = echoThrough(either);
       var ends =
           Source.<ByteString>queue(1)
               .via(isTls ? stage(dialling()).join(echo) : echo)
