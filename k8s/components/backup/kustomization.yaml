@@ -5,4 +5,4 @@ resources:
   - cron-job.yaml
 images:
   - name: quorate
-    newTag: 0.6.0-SNAPSHOT
+    newTag: 0.6.0
