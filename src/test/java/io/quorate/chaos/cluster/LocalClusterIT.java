@@ -3,6 +3,7 @@ package io.quorate.chaos.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
 import io.quorate.client.Client;
 import io.quorate.client.PutResult;
@@ -252,7 +253,11 @@ class LocalClusterIT {
       try (Client there = client(List.of(added.endpoint()), CALL)) {
         awaitValue(there, "v");
       }
-      answer(client.cluster().remove(id));
+      // Another member may check the removal, and its connections may be younger.
+      Awaitility.await()
+          .atMost(WITHIN)
+          .ignoreExceptionsMatching(e -> e.toString().contains(EtcdError.UNHEALTHY.text()))
+          .untilAsserted(() -> answer(client.cluster().remove(id)));
       all.remove(added);
       putUntilDone(client, "w");
     }
