@@ -41,12 +41,13 @@ final class CodecChannel extends EmbeddedChannel {
   private static final ThreadLocal<byte[]> SCRATCH =
       ThreadLocal.withInitial(() -> new byte[8 * COPIED_BYTES_MAX]);
 
+  private final CodecAllocator allocator = new CodecAllocator();
   private final Socket socket;
 
   CodecChannel(Socket socket, ChannelHandler first) throws Exception {
     super(false, false, first);
     this.socket = socket;
-    config().setAllocator(CodecAllocator.INSTANCE);
+    config().setAllocator(allocator);
     config().setWriteBufferWaterMark(new WriteBufferWaterMark(UNSENT_BYTES_LOW, UNSENT_BYTES_HIGH));
     register();
   }
@@ -65,6 +66,11 @@ final class CodecChannel extends EmbeddedChannel {
   /** Whether the connection is over: it was closed, or writing to it has failed. */
   boolean isOver() {
     return !isOpen() || unsafe().outboundBuffer() == null;
+  }
+
+  /** The heap of the codec's large buffers. */
+  long bufferBytes() {
+    return allocator.heldBytes();
   }
 
   /** The bytes that the codec has written and the socket has not accepted. */

@@ -121,14 +121,15 @@ final class ConnectionMemory {
    * Counts the codec's buffers after a turn. If there is no room, the connection must be closed,
    * since nobody could tell where the next frame begins.
    *
+   * @param bufferBytes the heap of its large buffers, which hold what it has not decoded yet
    * @param retainedBytes the input that it keeps besides what {@link #received} tells
    * @param unsentBytes what it has written for the socket, counted responses included
    */
-  boolean holdBuffers(long retainedBytes, long unsentBytes) {
+  boolean holdBuffers(long bufferBytes, long retainedBytes, long unsentBytes) {
     hasUnsentParts = unsentParts > 0;
     long frames = Math.max(0, unsentBytes - holder.bytes(HeapUse.RESPONSES));
-    long bytes =
-        Math.max(0, undecodedBytes + retainedBytes + UNSENT_MULTIPLE * frames - IDLE_BUFFER_BYTES);
+    long input = Math.max(bufferBytes, undecodedBytes) + retainedBytes;
+    long bytes = Math.max(0, input + UNSENT_MULTIPLE * frames - IDLE_BUFFER_BYTES);
     if (bytes <= BUSY_BUFFER_BYTES && !account.isExhausted()) {
       codec.set(bytes);
       return true;

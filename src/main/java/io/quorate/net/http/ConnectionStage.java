@@ -241,7 +241,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
       long retained = connection == null ? 0 : connection.retainedBytes();
       if (channel.isOver()) {
         completeStage();
-      } else if (memory.holdBuffers(retained, channel.unsentBytes())) {
+      } else if (memory.holdBuffers(channel.bufferBytes(), retained, channel.unsentBytes())) {
         readOn(connection == null || connection.isReading());
         limitBlocking(connection);
       } else {

@@ -26,7 +26,7 @@ class ClientConnectionsTest {
     ConnectionMemory connection = connection(name);
     connection.holder().claim(HeapUse.RESPONSES).add((long) mib * MIB);
     connection.addUnsentParts(1);
-    assertThat(connection.holdBuffers(0, 0)).isTrue();
+    assertThat(connection.holdBuffers(0, 0, 0)).isTrue();
     return connection;
   }
 
@@ -146,12 +146,20 @@ class ClientConnectionsTest {
   void aHeadThatNeverEndsAndFramesThatAreNotReadCount() {
     ConnectionMemory connection = connection("a");
     connection.received(10 * MIB);
-    assertThat(connection.holdBuffers(0, 0)).isTrue();
+    assertThat(connection.holdBuffers(0, 0, 0)).isTrue();
     assertThat(account.bytes(HeapUse.BUFFERS)).isGreaterThan(9 * MIB);
     connection.decoded();
-    assertThat(connection.holdBuffers(0, 0)).isTrue();
+    assertThat(connection.holdBuffers(0, 0, 0)).isTrue();
     assertThat(account.bytes(HeapUse.BUFFERS)).isZero();
-    assertThat(connection.holdBuffers(0, 20 * MIB)).isFalse();
+    assertThat(connection.holdBuffers(0, 0, 20 * MIB)).isFalse();
+  }
+
+  @Test
+  void aBufferCountsWithItsCapacity() {
+    ConnectionMemory connection = connection("a");
+    connection.received(1);
+    assertThat(connection.holdBuffers(10 * MIB, 0, 0)).isTrue();
+    assertThat(account.bytes(HeapUse.BUFFERS)).isBetween(9L * MIB, 10L * MIB);
   }
 
   /** Opens connections from {@code host} until one finds no room, and returns that one. */

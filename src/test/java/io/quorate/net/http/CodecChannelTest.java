@@ -6,12 +6,14 @@ import com.sun.management.ThreadMXBean;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.FixedLengthFrameDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.DefaultHttp2HeadersDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.quorate.base.Heap;
 import java.lang.management.ManagementFactory;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
@@ -39,6 +41,29 @@ class CodecChannelTest {
       assertThat(threads.getCurrentThreadAllocatedBytes() - before)
           .isBetween(blockBytes, 12 * blockBytes);
     }
+  }
+
+  @Test
+  void theBufferOfAFrameCountsUntilNoByteIsLeftInIt() throws Exception {
+    int frameBytes = 5 << 20;
+    int partBytes = 64 << 10;
+    CodecChannel channel =
+        new CodecChannel(new FullSocket(), new FixedLengthFrameDecoder(frameBytes));
+    channel.receive(zeros(1));
+    for (int at = 0; at < frameBytes; at += partBytes) {
+      channel.receive(zeros(partBytes));
+    }
+    assertThat(channel.releaseInbound()).as("a frame was decoded").isTrue();
+    assertThat(channel.bufferBytes())
+        .isBetween((long) frameBytes, Heap.sizeOf(frameBytes * 6L / 5));
+
+    channel.receive(zeros(frameBytes - 1));
+    assertThat(channel.releaseInbound()).as("the next one, too").isTrue();
+    assertThat(channel.bufferBytes()).isZero();
+  }
+
+  private static ByteString zeros(int count) {
+    return ByteString.fromArrayUnsafe(new byte[count]);
   }
 
   private static final class FullSocket implements CodecChannel.Socket {
