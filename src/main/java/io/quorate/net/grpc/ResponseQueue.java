@@ -24,6 +24,12 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   /** The heap memory of a message besides its bytes, rounded up. */
   static final int MESSAGE_OVERHEAD_BYTES = 96;
 
+  /**
+   * A larger chunk counts as queued until it is sent, so its producer waits with the next one. A
+   * small heap has room for the largest event, but not for two.
+   */
+  private static final int OVERLAPPED_BYTES_MAX = 4 << 20;
+
   /** The gRPC status that ends the response. */
   record Status(Code code, String text) {
     static final Status OK = new Status(Code.OK, "");
@@ -58,6 +64,8 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
 
   private final ArrayDeque<FramedMessage> queue = new ArrayDeque<>();
   private long queuedBytes;
+  // The part of queuedBytes that the connection is sending. It polls again when it has finished.
+  private int sendingBytes;
   private @Nullable Status finalStatus;
   private boolean cancelled;
   private boolean aborted;
@@ -206,6 +214,7 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
       notify = finalStatus == null;
       queue.clear();
       queuedBytes = 0;
+      sendingBytes = 0;
       writable = null;
       wake = null;
     }
@@ -255,16 +264,20 @@ final class ResponseQueue implements ResponseStream, ResponseBody {
   /** The next chunk, with up to {@link #BATCH_BYTES} of messages in one array. */
   @Override
   public @Nullable FramedMessage poll() {
-    FramedMessage chunk;
+    FramedMessage chunk = null;
     Runnable toRun = null;
     synchronized (this) {
+      queuedBytes -= sendingBytes;
+      sendingBytes = 0;
       FramedMessage first = queue.poll();
       if (first == null) {
         idle = true;
-        return null;
+      } else {
+        chunk = queue.isEmpty() || first.isShared() ? single(first) : batch(first);
+        drainedBytes += chunk.length();
+        sendingBytes = chunk.length() > OVERLAPPED_BYTES_MAX ? chunk.length() : 0;
+        queuedBytes += sendingBytes;
       }
-      chunk = queue.isEmpty() || first.isShared() ? single(first) : batch(first);
-      drainedBytes += chunk.length();
       if (isWritable(writableBytes)) {
         toRun = writable;
         writable = null;

@@ -17,7 +17,7 @@ public interface ResponseStream {
    */
   boolean offer(FramedMessage message);
 
-  /** The bytes that were accepted and that the connection has not taken yet. */
+  /** The accepted bytes that the connection has not taken yet, or of a huge message, not sent. */
   long queuedBytes();
 
   /**

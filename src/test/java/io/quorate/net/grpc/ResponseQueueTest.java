@@ -83,6 +83,19 @@ class ResponseQueueTest {
   }
 
   @Test
+  void wakesTheProducerOfAHugeMessageOnlyAfterItWasSent() {
+    queue.offer(bytes(20 << 20));
+    queue.onWritable(0, () -> events.add("accepted: " + queue.offer(bytes(10))));
+    assertThat(queue.poll().length()).isEqualTo(20 << 20);
+    assertThat(events).isEmpty();
+
+    assertThat(queue.poll()).isNull();
+    assertThat(events).containsExactly("accepted: true");
+    assertThat(queue.poll().length()).isEqualTo(10);
+    assertThat(queue.queuedBytes()).isZero();
+  }
+
+  @Test
   void callsTheProducerOnceAtTheLowWaterMark() {
     queue.onWritable(50_000, () -> events.add("at once"));
     for (int i = 0; i < 3; i++) {
