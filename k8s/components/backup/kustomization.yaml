@@ -5,4 +5,4 @@ resources:
   - cron-job.yaml
 images:
   - name: quorate
-    newTag: 0.6.0
+    newTag: 0.7.0-SNAPSHOT
