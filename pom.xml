@@ -23,7 +23,7 @@
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
 
     <scala.binary>2.13</scala.binary>
     <pekko.version>1.2.1</pekko.version>
@@ -60,8 +60,7 @@
     <archunit.version>1.5.1</archunit.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
     <playwright.version>1.64.0</playwright.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <formatter.version>1.28.0</formatter.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- Where the client's artifact keeps the libraries that it brings. -->
@@ -612,7 +611,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <testExcludes>
@@ -650,7 +649,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <id>client</id>
@@ -676,7 +675,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
         <configuration>
           <outputDirectory>${dist}</outputDirectory>
           <finalName>quorate</finalName>
@@ -694,7 +693,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <id>client</id>
@@ -839,7 +838,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
         <executions>
           <!-- The default execution would run first in its phase, before the files are attached. -->
           <execution>
@@ -897,7 +896,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <!-- Members that tests start load their classes from it, as those of users do. -->
           <execution>
@@ -922,7 +921,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.flags} -Xmx1g -Djava.util.concurrent.ForkJoinPool.common.parallelism=2</argLine>
           <failIfNoTests>true</failIfNoTests>
@@ -937,7 +936,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>@{argLine} ${test.flags}</argLine>
           <environmentVariables>
@@ -970,7 +969,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
@@ -978,7 +977,7 @@
               <include>src/test/java/**/*.java</include>
             </includes>
             <googleJavaFormat>
-              <version>${formatter.version}</version>
+              <version>2.0.0</version>
             </googleJavaFormat>
             <removeUnusedImports/>
           </java>
@@ -1155,7 +1154,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.7.0</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>rules</id>
@@ -1250,16 +1249,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- No version of google-java-format runs on both JDK 17 and JDK 25. -->
-    <profile>
-      <id>newer-formatter</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <formatter.version>1.30.0</formatter.version>
-      </properties>
     </profile>
     <!-- mvn -DskipTests -Ddist.only, which bin/quorate runs: builds only what its commands need.
          Maven would download other plugins to look up a short name of a goal. -->
@@ -1500,7 +1489,7 @@
           <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
-            <version>1.14</version>
+            <version>1.15</version>
             <configuration>
               <attach>false</attach>
               <dataSet>
