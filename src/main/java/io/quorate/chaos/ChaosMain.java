@@ -46,11 +46,10 @@ public final class ChaosMain {
   /** Runs a command and returns its exit status. */
   public static int execute(String... args) {
     CommandLine line = new CommandLine(new ChaosMain());
-    line.setExecutionExceptionHandler(
-        (e, command, parsed) -> {
-          command.getErr().println("quorate chaos: " + e.getMessage());
-          return e instanceof IllegalArgumentException ? USAGE : INCONCLUSIVE;
-        });
+    line.setExecutionExceptionHandler((e, command, parsed) -> {
+      command.getErr().println("quorate chaos: " + e.getMessage());
+      return e instanceof IllegalArgumentException ? USAGE : INCONCLUSIVE;
+    });
     return args.length == 0 ? usage(line) : CommandRunner.execute(line, args);
   }
 

@@ -37,10 +37,8 @@ final class ReplayCommand implements Callable<Integer> {
     Fact.Run begun =
         HistoryFile.read(file).of(Fact.Run.class).stream()
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        file + " does not begin with the options of its run"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(file + " does not begin with the options of its run"));
     List<String> arguments = new ArrayList<>(List.of("run"));
     arguments.addAll(Options.arguments(begun.options()));
     if (out != null) {

@@ -217,19 +217,17 @@ final class RunCommand implements Callable<Integer> {
     }
     return Arrays.stream(text.split(","))
         .map(String::strip)
-        .map(
-            name ->
-                Arrays.stream(all)
-                    .filter(each -> label.apply(each).equals(name))
-                    .findFirst()
-                    .orElseThrow(
-                        () ->
-                            new IllegalArgumentException(
-                                flag
-                                    + " does not include "
-                                    + name
-                                    + ", but "
-                                    + String.join(", ", Arrays.stream(all).map(label).toList()))))
+        .map(name ->
+            Arrays.stream(all)
+                .filter(each -> label.apply(each).equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        flag
+                            + " does not include "
+                            + name
+                            + ", but "
+                            + String.join(", ", Arrays.stream(all).map(label).toList()))))
         .distinct()
         .toList();
   }

@@ -480,13 +480,12 @@ public final class ClientBuilder {
     }
     List<String> texts = ((Listed) target).endpoints();
     Optional<String> wantsTls =
-        tlsMethod.or(
-            () ->
-                texts.stream()
-                    .map(Endpoint::parse)
-                    .filter(Endpoint::isTls)
-                    .map(Endpoint::toString)
-                    .findFirst());
+        tlsMethod.or(() ->
+            texts.stream()
+                .map(Endpoint::parse)
+                .filter(Endpoint::isTls)
+                .map(Endpoint::toString)
+                .findFirst());
     List<Endpoint> endpoints =
         texts.stream().map(text -> Endpoint.parse(text, wantsTls.isPresent())).distinct().toList();
     for (Endpoint endpoint : endpoints) {

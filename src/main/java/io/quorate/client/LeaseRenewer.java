@@ -143,12 +143,11 @@ final class LeaseRenewer implements GrpcChannel.Listener {
             },
             sentAt::set);
     var unused =
-        call.whenComplete(
-            (lease, failure) -> {
-              if (lease == null) {
-                var ignored = registered.thenAccept(this::drop);
-              }
-            });
+        call.whenComplete((lease, failure) -> {
+          if (lease == null) {
+            var ignored = registered.thenAccept(this::drop);
+          }
+        });
     return call;
   }
 
@@ -156,20 +155,19 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     Lease lease = new Lease(id, ttl, requestedAt + ttl.toNanos(), this);
     leases.merge(
         id, List.of(lease), (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
-    channel.execute(
-        () -> {
-          if (!handles(id).contains(lease)) {
-            return;
-          }
-          lease.renewed(ttl, schedule.granted(id, ttl.toNanos(), requestedAt));
-          if (channel.isClosed()) {
-            loseAll(closed());
-          } else if (!isTicking) {
-            isTicking = true;
-            tickedAt = channel.nanoTime();
-            tick();
-          }
-        });
+    channel.execute(() -> {
+      if (!handles(id).contains(lease)) {
+        return;
+      }
+      lease.renewed(ttl, schedule.granted(id, ttl.toNanos(), requestedAt));
+      if (channel.isClosed()) {
+        loseAll(closed());
+      } else if (!isTicking) {
+        isTicking = true;
+        tickedAt = channel.nanoTime();
+        tick();
+      }
+    });
     if (channel.isClosed()) {
       // The client was closed before the lease was registered, so nothing else ends it.
       lease.lose(closed());
@@ -208,13 +206,12 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   }
 
   private void unschedule(long id) {
-    channel.execute(
-        () -> {
-          if (!leases.containsKey(id)) {
-            schedule.remove(id);
-            refusals.remove(id);
-          }
-        });
+    channel.execute(() -> {
+      if (!leases.containsKey(id)) {
+        schedule.remove(id);
+        refusals.remove(id);
+      }
+    });
   }
 
   /** A handle that was lost before has no effect on later handles. */
@@ -239,16 +236,15 @@ final class LeaseRenewer implements GrpcChannel.Listener {
             RpcMethods.LEASE_REVOKE.with(Idempotency.IDEMPOTENT),
             LeaseRevokeRequest.newBuilder().setID(id).build(),
             Function.identity());
-    called.whenComplete(
-        (response, failure) -> {
-          if (failure == null || isGone(failure)) {
-            // A call of keep may have overtaken the revocation.
-            lose(id, REVOKED);
-            ended.complete(null);
-          } else {
-            ended.completeExceptionally(failure);
-          }
-        });
+    called.whenComplete((response, failure) -> {
+      if (failure == null || isGone(failure)) {
+        // A call of keep may have overtaken the revocation.
+        lose(id, REVOKED);
+        ended.complete(null);
+      } else {
+        ended.completeExceptionally(failure);
+      }
+    });
     return ended;
   }
 
@@ -320,12 +316,11 @@ final class LeaseRenewer implements GrpcChannel.Listener {
             ? "no member renewed the lease in time, and "
             : "the lease was not renewed in time: ";
     Lost how = new Lost(Reason.UNRENEWED, what + stall.describe());
-    leases.forEach(
-        (id, all) -> {
-          if (all.stream().noneMatch(lease -> lease.isHeldAt(next))) {
-            lose(id, how);
-          }
-        });
+    leases.forEach((id, all) -> {
+      if (all.stream().noneMatch(lease -> lease.isHeldAt(next))) {
+        lose(id, how);
+      }
+    });
   }
 
   private void openStream() {

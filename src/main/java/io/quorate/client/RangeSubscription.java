@@ -230,14 +230,13 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
   @Override
   protected void onTerminated() {
     channel.removeListener(this);
-    channel.execute(
-        () -> {
-          GrpcStream<RangeRequest, RangeStreamResponse> dropped = stream;
-          stream = null;
-          if (dropped != null) {
-            dropped.cancel("the subscriber has cancelled");
-          }
-        });
+    channel.execute(() -> {
+      GrpcStream<RangeRequest, RangeStreamResponse> dropped = stream;
+      stream = null;
+      if (dropped != null) {
+        dropped.cancel("the subscriber has cancelled");
+      }
+    });
   }
 
   /** Until the first page has arrived, nothing ties the range to a store. */

@@ -212,15 +212,14 @@ final class SnapshotSubscription extends BufferedSubscription<Bytes>
   @Override
   protected void onTerminated() {
     channel.removeListener(this);
-    channel.execute(
-        () -> {
-          nextCheck.ifPresent(check -> check.cancel(false));
-          GrpcStream<SnapshotRequest, SnapshotResponse> dropped = stream;
-          stream = null;
-          if (dropped != null) {
-            dropped.cancel("the subscriber has cancelled");
-          }
-        });
+    channel.execute(() -> {
+      nextCheck.ifPresent(check -> check.cancel(false));
+      GrpcStream<SnapshotRequest, SnapshotResponse> dropped = stream;
+      stream = null;
+      if (dropped != null) {
+        dropped.cancel("the subscriber has cancelled");
+      }
+    });
   }
 
   @Override

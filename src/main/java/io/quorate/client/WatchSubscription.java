@@ -70,18 +70,17 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     // Before the subscription starts, since it may end before signalSubscribe returns.
     channel.addListener(this);
     signalSubscribe();
-    channel.execute(
-        () -> {
-          if (!isActive()) {
-            return;
-          }
-          if (watch.begin() instanceof Watch.Begin.List) {
-            startListing();
-          } else {
-            openStream();
-          }
-          scheduleCheck();
-        });
+    channel.execute(() -> {
+      if (!isActive()) {
+        return;
+      }
+      if (watch.begin() instanceof Watch.Begin.List) {
+        startListing();
+      } else {
+        openStream();
+      }
+      scheduleCheck();
+    });
   }
 
   @Override
@@ -349,10 +348,9 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   @Override
   protected void onTerminated() {
     channel.removeListener(this);
-    channel.execute(
-        () -> {
-          nextCheck.ifPresent(check -> check.cancel(false));
-          closeStream("the subscriber has cancelled");
-        });
+    channel.execute(() -> {
+      nextCheck.ifPresent(check -> check.cancel(false));
+      closeStream("the subscriber has cancelled");
+    });
   }
 }

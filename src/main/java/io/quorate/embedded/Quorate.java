@@ -57,14 +57,13 @@ public final class Quorate implements AutoCloseable {
     CompletableFuture<Quorate> started = new CompletableFuture<>();
     var unused =
         Daemons.call("quorate-start", () -> start(options))
-            .whenComplete(
-                (cluster, failure) -> {
-                  if (failure != null) {
-                    started.completeExceptionally(failure);
-                  } else if (!started.complete(cluster)) {
-                    cluster.close();
-                  }
-                });
+            .whenComplete((cluster, failure) -> {
+              if (failure != null) {
+                started.completeExceptionally(failure);
+              } else if (!started.complete(cluster)) {
+                cluster.close();
+              }
+            });
     return started;
   }
 

@@ -269,11 +269,8 @@ public final class QuorateExtension
   /** The context of the annotated class, or of the outermost one if there is no annotation. */
   private static ExtensionContext owner(ExtensionContext context) {
     return annotated(context)
-        .orElseGet(
-            () ->
-                outwards(context)
-                    .filter(Contexts::isOfClass)
-                    .reduce(context, (inner, outer) -> outer));
+        .orElseGet(() ->
+            outwards(context).filter(Contexts::isOfClass).reduce(context, (inner, outer) -> outer));
   }
 
   private static Optional<QuorateTest> annotation(ExtensionContext context) {

@@ -189,12 +189,11 @@ public final class Availability {
 
   private CompletionStage<Peers> poll() {
     return answer(member.voters().size() / 2, PeerRequest.MEMBERS, electionTimeout)
-        .thenCompose(
-            isHeard ->
-                isHeard
-                    ? answer(1, PeerRequest.SERVING, requestTimeout)
-                        .thenApply(serves -> serves ? Peers.SERVING : Peers.BEHIND)
-                    : CompletableFuture.completedFuture(Peers.SILENT));
+        .thenCompose(isHeard ->
+            isHeard
+                ? answer(1, PeerRequest.SERVING, requestTimeout)
+                    .thenApply(serves -> serves ? Peers.SERVING : Peers.BEHIND)
+                : CompletableFuture.completedFuture(Peers.SILENT));
   }
 
   /** Whether {@code count} other voters answer, and at least one. */

@@ -312,15 +312,13 @@ public final class Node implements MemberFacts {
     return parts
         .cluster
         .unbind()
-        .thenCompose(
-            unbound -> {
-              system.terminate();
-              return system.getWhenTerminated();
-            })
-        .thenRun(
-            () -> {
-              parts.inFlight.reads().stop();
-              parts.disk.close();
-            });
+        .thenCompose(unbound -> {
+          system.terminate();
+          return system.getWhenTerminated();
+        })
+        .thenRun(() -> {
+          parts.inFlight.reads().stop();
+          parts.disk.close();
+        });
   }
 }

@@ -41,25 +41,24 @@ record NodeActors(
    */
   static Behavior<Void> guardian(
       CompletableFuture<NodeActors> created, Consumer<Throwable> onFailure) {
-    return Behaviors.setup(
-        context -> {
-          try {
-            created.complete(spawnAll(context));
-          } catch (RuntimeException e) {
-            created.completeExceptionally(e);
-          }
-          return Behaviors.receive(Void.class)
-              .onSignal(
-                  Terminated.class,
-                  end -> {
-                    onFailure.accept(
-                        end instanceof ChildFailed failed
-                            ? failed.getCause()
-                            : new IllegalStateException(end.getRef().path().name() + " ended"));
-                    return Behaviors.same();
-                  })
-              .build();
-        });
+    return Behaviors.setup(context -> {
+      try {
+        created.complete(spawnAll(context));
+      } catch (RuntimeException e) {
+        created.completeExceptionally(e);
+      }
+      return Behaviors.receive(Void.class)
+          .onSignal(
+              Terminated.class,
+              end -> {
+                onFailure.accept(
+                    end instanceof ChildFailed failed
+                        ? failed.getCause()
+                        : new IllegalStateException(end.getRef().path().name() + " ended"));
+                return Behaviors.same();
+              })
+          .build();
+    });
   }
 
   private static NodeActors spawnAll(ActorContext<Void> context) {
@@ -79,14 +78,13 @@ record NodeActors(
         Behaviors.withStash(
             EARLY_MESSAGES_MAX,
             early ->
-                Behaviors.receiveMessage(
-                    message -> {
-                      if (message instanceof Start start) {
-                        return early.unstashAll(start.behavior());
-                      }
-                      early.stash(message);
-                      return Behaviors.same();
-                    }));
+                Behaviors.receiveMessage(message -> {
+                  if (message instanceof Start start) {
+                    return early.unstashAll(start.behavior());
+                  }
+                  early.stash(message);
+                  return Behaviors.same();
+                }));
     ActorRef<Object> child = context.spawn(waiting, name, props);
     context.watch(child);
     return child.narrow();

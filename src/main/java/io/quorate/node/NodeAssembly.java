@@ -288,11 +288,10 @@ final class NodeAssembly {
   void start() throws IOException {
     disk.observeCommits(metrics::committed);
     disk.observeFile(listeners.storeFile());
-    disk.splitValues(
-        () ->
-            cluster.capabilities().areKnownToRead(FormatVersions.DATA_DIR_WITH_PIECES)
-                ? limits.pieces()
-                : ValuePieces.Rule.NEVER);
+    disk.splitValues(() ->
+        cluster.capabilities().areKnownToRead(FormatVersions.DATA_DIR_WITH_PIECES)
+            ? limits.pieces()
+            : ValuePieces.Rule.NEVER);
     JournalRegistry journals = JournalRegistry.get(Adapter.toClassic(threads.system()));
     journals.observeWrites(metrics::walWritten);
     journals.useSpace(diskSpace);

@@ -75,12 +75,11 @@ public final class StoreMaintenance {
     return metrics.defragmenting(
         checkpoint()
             .thenCompose(index -> hashes.whenCompacted())
-            .thenCompose(
-                compacted -> {
-                  CompletableFuture<Checkpointer.Done> done = new CompletableFuture<>();
-                  actors.checkpointer().tell(new Checkpointer.Defragment(done));
-                  return done;
-                }));
+            .thenCompose(compacted -> {
+              CompletableFuture<Checkpointer.Done> done = new CompletableFuture<>();
+              actors.checkpointer().tell(new Checkpointer.Defragment(done));
+              return done;
+            }));
   }
 
   /** Completes when no compaction has rows left to remove. */

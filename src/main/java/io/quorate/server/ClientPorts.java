@@ -241,14 +241,13 @@ final class ClientPorts {
         .collect(Collectors.groupingBy(EtcdUrl::address, LinkedHashMap::new, toList()))
         .entrySet()
         .stream()
-        .map(
-            same ->
-                new HttpServer.Endpoint(
-                    same.getKey(),
-                    same.getValue().stream().anyMatch(EtcdUrl::isTls)
-                        ? Optional.of(tls::serverEngine)
-                        : Optional.empty(),
-                    !same.getValue().stream().allMatch(EtcdUrl::isTls)))
+        .map(same ->
+            new HttpServer.Endpoint(
+                same.getKey(),
+                same.getValue().stream().anyMatch(EtcdUrl::isTls)
+                    ? Optional.of(tls::serverEngine)
+                    : Optional.empty(),
+                !same.getValue().stream().allMatch(EtcdUrl::isTls)))
         .toList();
   }
 

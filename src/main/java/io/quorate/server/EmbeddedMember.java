@@ -150,11 +150,10 @@ public final class EmbeddedMember {
     followed.ready().thenAccept(ready::complete);
     followed
         .failed()
-        .thenAccept(
-            cause -> {
-              // This is a thread of the member, which must not wait for its own end.
-              Daemons.start("quorate-restart", () -> restart(followed, cause));
-            });
+        .thenAccept(cause -> {
+          // This is a thread of the member, which must not wait for its own end.
+          Daemons.start("quorate-restart", () -> restart(followed, cause));
+        });
   }
 
   private void restart(MemberServer gone, Throwable cause) {

@@ -91,10 +91,9 @@ public final class MemberServer implements RunningMember {
             .config()
             .bootstrap()
             .pods()
-            .map(
-                set ->
-                    new PodLifecycle(
-                        set, api.orElseThrow(), node.state(), node.threads(), node.cluster(), tls));
+            .map(set ->
+                new PodLifecycle(
+                    set, api.orElseThrow(), node.state(), node.threads(), node.cluster(), tls));
     MemberServer member = new MemberServer(node, callContext, fleet, pod);
     request.releasePorts().run();
     try {
@@ -153,13 +152,12 @@ public final class MemberServer implements RunningMember {
       // Opening the store writes, too: it rolls back an unfinished entry, for example.
       DiskSpace space = settings.newDiskSpace(Clock.SYSTEM);
       request.stop().thenRun(space::stopWaiting);
-      return space.whenRoom(
-          () ->
-              Node.start(
-                  Host.PROCESS,
-                  settings,
-                  callContext.listeners(request.dataDir()),
-                  NodeFlags.raftLogSettings(request.config(), request.overrides())));
+      return space.whenRoom(() ->
+          Node.start(
+              Host.PROCESS,
+              settings,
+              callContext.listeners(request.dataDir()),
+              NodeFlags.raftLogSettings(request.config(), request.overrides())));
     } catch (IOException | RuntimeException e) {
       callContext.closeAudit().toCompletableFuture().join();
       callContext.tracing().close().toCompletableFuture().join();
@@ -258,13 +256,12 @@ public final class MemberServer implements RunningMember {
         .handle((done, failure) -> null)
         .thenCompose(done -> node.stop())
         .thenCompose(done -> callContext.closeAudit())
-        .thenCompose(
-            done ->
-                callContext
-                    .tracing()
-                    .close()
-                    .toCompletableFuture()
-                    .completeOnTimeout(null, STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS));
+        .thenCompose(done ->
+            callContext
+                .tracing()
+                .close()
+                .toCompletableFuture()
+                .completeOnTimeout(null, STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS));
   }
 
   /**

@@ -72,15 +72,14 @@ public final class Publication {
         // If this member leads, the read completes only once it has taken over all duties of a
         // leader, such as the expiry of leases.
         .thenCompose(applied -> requests.readIndex())
-        .whenComplete(
-            (confirmed, failure) -> {
-              if (failure == null) {
-                published.complete(null);
-              } else if (!stopping.getAsBoolean()) {
-                warn(failure);
-                scheduler.accept(RETRY_DELAY, this::attempt);
-              }
-            });
+        .whenComplete((confirmed, failure) -> {
+          if (failure == null) {
+            published.complete(null);
+          } else if (!stopping.getAsBoolean()) {
+            warn(failure);
+            scheduler.accept(RETRY_DELAY, this::attempt);
+          }
+        });
   }
 
   private StateMachineCommand command() {

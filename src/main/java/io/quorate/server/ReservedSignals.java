@@ -78,11 +78,10 @@ final class ReservedSignals {
   private static void dumpThreads(PrintStream err) {
     StringBuilder dump = new StringBuilder("SIGQUIT: quit\n");
     Thread.getAllStackTraces()
-        .forEach(
-            (thread, frames) -> {
-              dump.append("\nthread %s [%s]:\n".formatted(thread.getName(), thread.getState()));
-              Arrays.stream(frames).forEach(frame -> dump.append('\t').append(frame).append('\n'));
-            });
+        .forEach((thread, frames) -> {
+          dump.append("\nthread %s [%s]:\n".formatted(thread.getName(), thread.getState()));
+          Arrays.stream(frames).forEach(frame -> dump.append('\t').append(frame).append('\n'));
+        });
     err.print(dump);
     err.flush();
   }

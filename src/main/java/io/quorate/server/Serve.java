@@ -276,13 +276,11 @@ public final class Serve {
     member.failed().thenAccept(end::complete);
     member
         .ready()
-        .thenRun(
-            () ->
-                LOG.atInfo()
-                    .addKeyValue(
-                        "client-addresses",
-                        member.clientAddresses().stream().map(Serve::text).toList())
-                    .log("ready to serve client requests"));
+        .thenRun(() ->
+            LOG.atInfo()
+                .addKeyValue(
+                    "client-addresses", member.clientAddresses().stream().map(Serve::text).toList())
+                .log("ready to serve client requests"));
     CompletableFuture.anyOf(member.ready().toCompletableFuture(), end).join();
     endStart();
     if (!end.isDone()) {

@@ -87,9 +87,8 @@ final class TakeoverStart {
       String message = event.path("msg").asText();
       event
           .remove(List.of("level", "ts", "logger", "caller", "msg"))
-          .forEachEntry(
-              (name, value) ->
-                  fields.add(name + ": " + (value.isTextual() ? value.asText() : value)));
+          .forEachEntry((name, value) ->
+              fields.add(name + ": " + (value.isTextual() ? value.asText() : value)));
       return message + fields;
     } catch (JsonProcessingException e) {
       return line;

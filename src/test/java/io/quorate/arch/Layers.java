@@ -514,11 +514,10 @@ final class Layers {
   /** The entries of the table that contradict the order of the folders. */
   static List<String> importsAgainstTheOrder() {
     return MAY_IMPORT.entrySet().stream()
-        .flatMap(
-            entry ->
-                entry.getValue().stream()
-                    .filter(target -> isAgainstTheOrder(entry.getKey(), target))
-                    .map(target -> entry.getKey() + " imports " + target))
+        .flatMap(entry ->
+            entry.getValue().stream()
+                .filter(target -> isAgainstTheOrder(entry.getKey(), target))
+                .map(target -> entry.getKey() + " imports " + target))
         .toList();
   }
 

@@ -65,12 +65,11 @@ class PublishedPomTest {
     assertThat(texts(client, "//dependency[not(optional='true')]")).isEmpty();
     assertThat(texts(client, "//dependency/version"))
         .isNotEmpty()
-        .allSatisfy(
-            version -> {
-              assertThat(version).startsWith("${");
-              String property = version.substring(2, version.length() - 1);
-              assertThat(texts("/project/properties/" + property)).hasSize(1);
-            });
+        .allSatisfy(version -> {
+          assertThat(version).startsWith("${");
+          String property = version.substring(2, version.length() - 1);
+          assertThat(texts("/project/properties/" + property)).hasSize(1);
+        });
     assertThat(texts(client, "//license/name")).isEqualTo(texts("//license/name"));
   }
 

@@ -68,13 +68,12 @@ class ReadmeIT {
         block
             .lines()
             .filter(PROMPT.asPredicate())
-            .map(
-                line ->
-                    PROMPT
-                        .matcher(line)
-                        .replaceFirst("")
-                        .replace("bin/quorate", "\"$0\"/bin/quorate")
-                        .replace("$PWD", "$0"))
+            .map(line ->
+                PROMPT
+                    .matcher(line)
+                    .replaceFirst("")
+                    .replace("bin/quorate", "\"$0\"/bin/quorate")
+                    .replace("$PWD", "$0"))
             .collect(joining("\n"));
     String checkout = Path.of("").toAbsolutePath().toString();
     List<String> command = List.of("bash", "-ec", script, checkout);

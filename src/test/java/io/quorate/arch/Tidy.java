@@ -98,12 +98,11 @@ final class Tidy {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
       int number = i + 1;
-      NOWHERE.forEach(
-          (pattern, advice) -> {
-            if (pattern.matcher(line).find()) {
-              report.add(number, advice);
-            }
-          });
+      NOWHERE.forEach((pattern, advice) -> {
+        if (pattern.matcher(line).find()) {
+          report.add(number, advice);
+        }
+      });
       if (line.chars().anyMatch(c -> c < ' ' || c == 0x7f)) {
         report.add(number, "control character, write it as an escape");
       }
@@ -139,12 +138,11 @@ final class Tidy {
     for (int i = 0; i < lines.size(); i++) {
       int number = i + 1;
       String line = lines.get(i);
-      NOT_IN_JAVA.forEach(
-          (pattern, advice) -> {
-            if (pattern.matcher(line).find()) {
-              report.add(number, advice);
-            }
-          });
+      NOT_IN_JAVA.forEach((pattern, advice) -> {
+        if (pattern.matcher(line).find()) {
+          report.add(number, advice);
+        }
+      });
       if (SLEEP.matcher(line).find() && !MAY_SLEEP.matcher(path).matches()) {
         report.add(number, "sleep, wait for a condition instead");
       }
@@ -168,12 +166,11 @@ final class Tidy {
 
   private static void trees(Map<String, String> files, List<String> problems) {
     List<JavaFileObject> sources = new ArrayList<>();
-    files.forEach(
-        (path, text) -> {
-          if (path.endsWith(".java")) {
-            sources.add(source(path, text));
-          }
-        });
+    files.forEach((path, text) -> {
+      if (path.endsWith(".java")) {
+        sources.add(source(path, text));
+      }
+    });
     if (sources.isEmpty()) {
       return;
     }

@@ -77,11 +77,10 @@ class TidyTest {
             .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
     assertThat(counts)
         .isNotEmpty()
-        .allSatisfy(
-            (folder, count) ->
-                assertThat(count)
-                    .as("files in %s; split the package by its jobs", folder)
-                    .isLessThanOrEqualTo(PACKAGE_FILES_MAX));
+        .allSatisfy((folder, count) ->
+            assertThat(count)
+                .as("files in %s; split the package by its jobs", folder)
+                .isLessThanOrEqualTo(PACKAGE_FILES_MAX));
   }
 
   @Test

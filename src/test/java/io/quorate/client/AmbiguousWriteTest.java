@@ -97,9 +97,8 @@ class AmbiguousWriteTest {
 
   @Test
   void writeIsAmbiguousAfterEnhanceYourCalm() {
-    isAmbiguousAfter(
-        (connection, frame) ->
-            connection.goAway(frame.stream(), Http2FaultProxy.ENHANCE_YOUR_CALM));
+    isAmbiguousAfter((connection, frame) ->
+        connection.goAway(frame.stream(), Http2FaultProxy.ENHANCE_YOUR_CALM));
   }
 
   @Test

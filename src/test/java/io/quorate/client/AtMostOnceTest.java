@@ -97,11 +97,10 @@ class AtMostOnceTest {
     Map<String, Integer> times = new HashMap<>();
     store
         .history()
-        .forEach(
-            revision ->
-                revision
-                    .events()
-                    .forEach(e -> times.merge(e.getKv().getKey().toStringUtf8(), 1, Integer::sum)));
+        .forEach(revision ->
+            revision
+                .events()
+                .forEach(e -> times.merge(e.getKv().getKey().toStringUtf8(), 1, Integer::sum)));
     return times;
   }
 
@@ -137,13 +136,12 @@ class AtMostOnceTest {
         Stages.get(
             calls
                 .get(key)
-                .handle(
-                    (put, why) -> {
-                      if (why != null) {
-                        failures.put(key, why);
-                      }
-                      return 1;
-                    }));
+                .handle((put, why) -> {
+                  if (why != null) {
+                    failures.put(key, why);
+                  }
+                  return 1;
+                }));
       }
       assertTrue(keys, failures);
     }

@@ -322,9 +322,8 @@ class ClientArtifactIT {
   @Test
   void jarHasOnlyClassesAndSettingsOfTheClient() throws IOException {
     assertThat(entries())
-        .allMatch(
-            name ->
-                name.matches("(io/quorate/(base|client|net/(dns|x509))|META-INF)/.*|ref.*conf"));
+        .allMatch(name ->
+            name.matches("(io/quorate/(base|client|net/(dns|x509))|META-INF)/.*|ref.*conf"));
     assertThat(text("reference.conf").strip())
         .isEqualTo("include \"io/quorate/client/pekko/reference.conf\"");
     try (JarFile jar = new JarFile(JAR.toFile())) {

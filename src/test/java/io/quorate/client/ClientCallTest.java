@@ -106,18 +106,16 @@ class ClientCallTest {
   void throwingCallbackDoesNotAffectOtherCalls() {
     List<CompletableFuture<?>> calls =
         IntStream.range(0, 100)
-            .<CompletableFuture<?>>mapToObj(
-                i ->
-                    client
-                        .get("k")
-                        .<Object>thenApply(
-                            kv -> {
-                              if (i % 2 == 0) {
-                                throw new AssertionError("thrown by a test");
-                              }
-                              return kv;
-                            })
-                        .toCompletableFuture())
+            .<CompletableFuture<?>>mapToObj(i ->
+                client
+                    .get("k")
+                    .<Object>thenApply(kv -> {
+                      if (i % 2 == 0) {
+                        throw new AssertionError("thrown by a test");
+                      }
+                      return kv;
+                    })
+                    .toCompletableFuture())
             .toList();
     for (int i = 0; i < 100; i++) {
       if (i % 2 == 0) {

@@ -93,11 +93,10 @@ class ClientFailoverTest {
     one.resume(RpcMethods.RANGE);
     one.resume(RpcMethods.MEMBER_LIST);
     int asked = one.count(RpcMethods.RANGE);
-    clock.advanceUntil(
-        () -> {
-          get(3);
-          return one.count(RpcMethods.RANGE) > asked;
-        });
+    clock.advanceUntil(() -> {
+      get(3);
+      return one.count(RpcMethods.RANGE) > asked;
+    });
   }
 
   @Test
@@ -115,20 +114,18 @@ class ClientFailoverTest {
     awaitConnected();
     one.health().serves(false);
     await()
-        .until(
-            () -> {
-              int before = one.count(RpcMethods.RANGE);
-              get(6);
-              return one.count(RpcMethods.RANGE) == before;
-            });
+        .until(() -> {
+          int before = one.count(RpcMethods.RANGE);
+          get(6);
+          return one.count(RpcMethods.RANGE) == before;
+        });
     one.health().serves(true);
     int before = one.count(RpcMethods.RANGE);
     await()
-        .until(
-            () -> {
-              get(3);
-              return one.count(RpcMethods.RANGE) > before;
-            });
+        .until(() -> {
+          get(3);
+          return one.count(RpcMethods.RANGE) > before;
+        });
   }
 
   @Test
@@ -189,14 +186,13 @@ class ClientFailoverTest {
   @Test
   void ambiguousWritesAreSentOnce() {
     awaitConnected();
-    all.forEach(
-        member ->
-            member.on(
-                RpcMethods.PUT,
-                call -> {
-                  call.perform();
-                  call.fail(Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
-                }));
+    all.forEach(member ->
+        member.on(
+            RpcMethods.PUT,
+            call -> {
+              call.perform();
+              call.fail(Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
+            }));
     assertThat(Stages.failure(client.put("k", "v")))
         .isExactlyInstanceOf(ClientException.Ambiguous.class);
     assertThat(puts()).isEqualTo(1);

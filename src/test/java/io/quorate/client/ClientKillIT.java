@@ -131,13 +131,12 @@ class ClientKillIT {
    */
   private static void awaitLoss(Lease lease, long killedNanos) {
     Awaitility.await()
-        .until(
-            () -> {
-              boolean isExpired = System.nanoTime() - killedNanos >= LEASE_TTL.toNanos();
-              boolean isHeld = lease.isHeld();
-              assertThat(isExpired && isHeld).as("held after its TTL").isFalse();
-              return !isHeld;
-            });
+        .until(() -> {
+          boolean isExpired = System.nanoTime() - killedNanos >= LEASE_TTL.toNanos();
+          boolean isHeld = lease.isHeld();
+          assertThat(isExpired && isHeld).as("held after its TTL").isFalse();
+          return !isHeld;
+        });
     LeaseState.Lost lost = Stages.get(lease.lost());
     assertThat(lost.reason()).isIn(LeaseState.Reason.UNRENEWED, LeaseState.Reason.GONE);
   }
@@ -243,12 +242,11 @@ class ClientKillIT {
         .doesNotContainAnyElementsOf(history.writtenValues());
     checkMirror(client, mirror);
     Map<Bytes, KeyValue> state = byKey(all);
-    leases.forEach(
-        (key, lease) -> {
-          boolean isThere = state.containsKey(Bytes.utf8(key));
-          boolean wasWritten = history.writtenValues().contains(key);
-          assertThat(isThere || !wasWritten || !lease.isHeld()).as(key).isTrue();
-        });
+    leases.forEach((key, lease) -> {
+      boolean isThere = state.containsKey(Bytes.utf8(key));
+      boolean wasWritten = history.writtenValues().contains(key);
+      assertThat(isThere || !wasWritten || !lease.isHeld()).as(key).isTrue();
+    });
   }
 
   /** Compares at the revision of the mirror, since lost leases may still expire. */

@@ -134,14 +134,13 @@ class ClosingTest {
       List<CompletionStage<?>> calls = new ArrayList<>();
       CountDownLatch begun = new CountDownLatch(200);
       Thread calling =
-          new Thread(
-              () -> {
-                for (int i = 0; i < 1_000; i++) {
-                  calls.add(client.put("k", "v"));
-                  calls.add(client.lease(Duration.ofSeconds(30)).thenCompose(Lease::lost));
-                  begun.countDown();
-                }
-              });
+          new Thread(() -> {
+            for (int i = 0; i < 1_000; i++) {
+              calls.add(client.put("k", "v"));
+              calls.add(client.lease(Duration.ofSeconds(30)).thenCompose(Lease::lost));
+              begun.countDown();
+            }
+          });
       calling.start();
       begun.await();
       client.close();
@@ -174,11 +173,10 @@ class ClosingTest {
     CompletionStage<?> blocked =
         client
             .delete("x")
-            .thenAccept(
-                gone -> {
-                  inside.countDown();
-                  awaitLatch(gate);
-                });
+            .thenAccept(gone -> {
+              inside.countDown();
+              awaitLatch(gate);
+            });
     asked.complete(null);
     awaitLatch(inside);
     CompletableFuture<?> other = client.get("k").toCompletableFuture();

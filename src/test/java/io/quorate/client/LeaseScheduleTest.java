@@ -228,12 +228,11 @@ class LeaseScheduleTest {
   }
 
   private static void assertNoneHeldBeyondItsTime(Model model, long now, int seed) {
-    model.held.forEach(
-        (id, until) -> {
-          if (now - until < 0) {
-            assertThat(now - model.expiry.get(id)).as("seed %s, lease %s", seed, id).isNegative();
-          }
-        });
+    model.held.forEach((id, until) -> {
+      if (now - until < 0) {
+        assertThat(now - model.expiry.get(id)).as("seed %s, lease %s", seed, id).isNegative();
+      }
+    });
   }
 
   @Test

@@ -32,11 +32,10 @@ class MemberSyncTest {
         FakeGrpcMember two = new FakeGrpcMember(store);
         Client client = Client.at(proxy.endpoint()).open()) {
       await()
-          .until(
-              () -> {
-                Stages.get(client.get("k"));
-                return two.count(RpcMethods.RANGE) > 0;
-              });
+          .until(() -> {
+            Stages.get(client.get("k"));
+            return two.count(RpcMethods.RANGE) > 0;
+          });
       Member gone = store.members().remove(1);
       reconnect(client, proxy);
       await().until(() -> two.connections() == 0);
@@ -108,11 +107,10 @@ class MemberSyncTest {
       two.on(RpcMethods.PUT, call -> {});
       two.on(RpcMethods.RANGE, call -> {});
       await()
-          .until(
-              () -> {
-                client.put("k", "v").exceptionally(why -> null);
-                return two.count(RpcMethods.PUT) > 0;
-              });
+          .until(() -> {
+            client.put("k", "v").exceptionally(why -> null);
+            return two.count(RpcMethods.PUT) > 0;
+          });
       var read = client.get("k");
       var write = client.put("other", "v").exceptionally(why -> null);
       store.members().remove(1);

@@ -41,11 +41,10 @@ public abstract class PublisherTck<T> extends FlowPublisherVerification<T> {
         publisher -> {
           WeakReference<?> subscriber = cancelled(publisher);
           Awaitility.await("the subscriber is dropped")
-              .until(
-                  () -> {
-                    System.gc();
-                    return subscriber.get() == null;
-                  });
+              .until(() -> {
+                System.gc();
+                return subscriber.get() == null;
+              });
         });
   }
 

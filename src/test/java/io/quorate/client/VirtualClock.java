@@ -88,11 +88,10 @@ public final class VirtualClock extends ClientClock {
 
   /** As above, in step with the members of {@code client}, which must stay connected. */
   public Duration advanceUntil(Client client, BooleanSupplier isDone) {
-    return advanceUntil(
-        () -> {
-          Stages.get(client.maintenance().status());
-          return isDone.getAsBoolean();
-        });
+    return advanceUntil(() -> {
+      Stages.get(client.maintenance().status());
+      return isDone.getAsBoolean();
+    });
   }
 
   private Duration run(BooleanSupplier isDone, Runnable step) {
@@ -121,11 +120,8 @@ public final class VirtualClock extends ClientClock {
     now = Math.max(now, timers.first().dueNanos());
     List<Timer> due = timers.stream().takeWhile(timer -> timer.dueNanos() <= now).toList();
     due.forEach(timers::remove);
-    onEachLoop(
-        loop ->
-            due.stream()
-                .filter(timer -> timer.loop() == loop)
-                .forEach(timer -> timer.task().run()));
+    onEachLoop(loop ->
+        due.stream().filter(timer -> timer.loop() == loop).forEach(timer -> timer.task().run()));
     return true;
   }
 

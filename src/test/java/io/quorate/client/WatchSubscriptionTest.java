@@ -37,12 +37,11 @@ class WatchSubscriptionTest extends TwoMemberFixture {
     member.isMute = true;
     member.on(RpcMethods.MEMBER_LIST, call -> {});
     // Without calls, whose responses would show that the member is only busy.
-    clock.advanceUntil(
-        () -> {
-          ConnectionState state = client.connectionState();
-          return state.status() != ConnectionState.Status.READY
-              || !state.detail().contains(member.endpoint());
-        });
+    clock.advanceUntil(() -> {
+      ConnectionState state = client.connectionState();
+      return state.status() != ConnectionState.Status.READY
+          || !state.detail().contains(member.endpoint());
+    });
   }
 
   private SignalRecorder<WatchSignal> watch(Watch watch, long demand) {
@@ -157,16 +156,15 @@ class WatchSubscriptionTest extends TwoMemberFixture {
             "rpc error: code = PermissionDenied desc = etcdserver: permission denied",
                 "etcdserver: permission denied",
             "mvcc: watcher range is empty", "mvcc: watcher range is empty")
-        .forEach(
-            (said, text) -> {
-              one.refuseWatches = said;
-              two.refuseWatches = said;
-              SignalRecorder<WatchSignal> recorder = watch(Watch.of("k"), Long.MAX_VALUE);
-              until(recorder::isOver);
-              assertThat(recorder.failure())
-                  .isExactlyInstanceOf(ClientException.Refused.class)
-                  .hasMessage(text);
-            });
+        .forEach((said, text) -> {
+          one.refuseWatches = said;
+          two.refuseWatches = said;
+          SignalRecorder<WatchSignal> recorder = watch(Watch.of("k"), Long.MAX_VALUE);
+          until(recorder::isOver);
+          assertThat(recorder.failure())
+              .isExactlyInstanceOf(ClientException.Refused.class)
+              .hasMessage(text);
+        });
   }
 
   @Test

@@ -81,16 +81,15 @@ class EtcdDifferentialIT {
             Servers.intProperty("compat.restarts", 1),
             true);
     Future<?> running =
-        pool.submit(
-            () -> {
-              Path dir = Files.createDirectories(folder.resolve(name + "-" + seed));
-              try {
-                check.run(plan, dir);
-              } finally {
-                deleteTree(dir);
-              }
-              return null;
-            });
+        pool.submit(() -> {
+          Path dir = Files.createDirectories(folder.resolve(name + "-" + seed));
+          try {
+            check.run(plan, dir);
+          } finally {
+            deleteTree(dir);
+          }
+          return null;
+        });
     return DynamicTest.dynamicTest(name + ", seed " + seed, running::get);
   }
 

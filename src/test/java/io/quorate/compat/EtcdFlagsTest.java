@@ -77,14 +77,13 @@ class EtcdFlagsTest {
   @Test
   void testOfARowSetsItsFlag() {
     assertThat(rows)
-        .allSatisfy(
-            row -> {
-              assertThat(AnnotationSupport.isAnnotated(row.test(), Testable.class))
-                  .as("%s is a test", row.test())
-                  .isTrue();
-              assertThat(Files.readString(row.source()))
-                  .containsPattern("(--|\")" + row.flag() + "[^a-z0-9-]");
-            });
+        .allSatisfy(row -> {
+          assertThat(AnnotationSupport.isAnnotated(row.test(), Testable.class))
+              .as("%s is a test", row.test())
+              .isTrue();
+          assertThat(Files.readString(row.source()))
+              .containsPattern("(--|\")" + row.flag() + "[^a-z0-9-]");
+        });
   }
 
   private static Stream<Flag> flags(Support... kinds) {

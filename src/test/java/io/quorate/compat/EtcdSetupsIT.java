@@ -191,13 +191,13 @@ class EtcdSetupsIT {
     script(
         STATE
             + """
-        state | diff before -
-        etcdctl del --prefix k
-        etcdctl compact --physical 304
-        etcdctl snapshot save later.db
-        etcdutl snapshot status later.db -w json > status
-        ./etcdutl snapshot status later.db -w json | diff status -
-        """);
+            state | diff before -
+            etcdctl del --prefix k
+            etcdctl compact --physical 304
+            etcdctl snapshot save later.db
+            etcdutl snapshot status later.db -w json > status
+            ./etcdutl snapshot status later.db -w json | diff status -
+            """);
   }
 
   /**

@@ -135,12 +135,11 @@ class ExamplesIT {
   private void awaitGreeting(String greeting) throws IOException {
     awaitOutput("plain", greeting + " from alice, one of 1");
     awaitOutput("pekko", "the singleton says " + greeting);
-    awaitService(
-        () -> {
-          assertThat(get("/flags/greeting")).isEqualTo(greeting);
-          assertThat(get("/leader")).isEqualTo("true");
-          assertThat(get("/actuator/health")).contains("\"members\":3").doesNotContain("DOWN");
-        });
+    awaitService(() -> {
+      assertThat(get("/flags/greeting")).isEqualTo(greeting);
+      assertThat(get("/leader")).isEqualTo("true");
+      assertThat(get("/actuator/health")).contains("\"members\":3").doesNotContain("DOWN");
+    });
   }
 
   private static void awaitService(ThrowingRunnable assertion) throws IOException {
@@ -161,16 +160,15 @@ class ExamplesIT {
   /** Waits until the examples have all their keys, none with a former lease; returns the leases. */
   private static Set<Long> awaitClaims(Client client, Set<Long> former) {
     Set<Long> leases = new HashSet<>();
-    CLAIMS.forEach(
-        (prefix, count) ->
-            await("keys under " + prefix)
-                .ignoreExceptionsInstanceOf(ClientException.class)
-                .until(
-                    () -> client.blocking().range(Range.prefix(prefix)).kvs(),
-                    kvs ->
-                        kvs.size() == count
-                            && kvs.stream().map(KeyValue::lease).noneMatch(former::contains))
-                .forEach(kv -> leases.add(kv.lease())));
+    CLAIMS.forEach((prefix, count) ->
+        await("keys under " + prefix)
+            .ignoreExceptionsInstanceOf(ClientException.class)
+            .until(
+                () -> client.blocking().range(Range.prefix(prefix)).kvs(),
+                kvs ->
+                    kvs.size() == count
+                        && kvs.stream().map(KeyValue::lease).noneMatch(former::contains))
+            .forEach(kv -> leases.add(kv.lease())));
     return leases;
   }
 

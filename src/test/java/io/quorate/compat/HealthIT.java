@@ -280,12 +280,11 @@ class HealthIT {
         product == Product.ETCD ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     try (EtcdClient client = new EtcdClient(servers.get(0).endpoint())) {
       Awaitility.await()
-          .until(
-              () ->
-                  client
-                          .call(EtcdClient.HEALTH_CHECK, HealthCheckRequest.getDefaultInstance())
-                          .getStatus()
-                      == expected);
+          .until(() ->
+              client
+                      .call(EtcdClient.HEALTH_CHECK, HealthCheckRequest.getDefaultInstance())
+                      .getStatus()
+                  == expected);
     }
   }
 }

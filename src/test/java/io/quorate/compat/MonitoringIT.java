@@ -120,18 +120,17 @@ class MonitoringIT {
     lost.kill();
     Awaitility.await("send failures")
         .atMost(WITHIN)
-        .until(
-            () -> {
-              ScrapedMetrics left = new ScrapedMetrics();
-              left.add(get(servers.get(0).clientUrl() + "/metrics"));
-              left.add(get(servers.get(1).clientUrl() + "/metrics"));
-              return left.samplesOf("etcd_network_peer_sent_failures_total").stream()
-                      .filter(sample -> id.equals(sample.labels().get("To")))
-                      .anyMatch(sample -> sample.value() > 0)
-                  && left.samplesOf("etcd_network_active_peers").stream()
-                      .filter(sample -> id.equals(sample.labels().get("Remote")))
-                      .allMatch(sample -> sample.value() == 0);
-            });
+        .until(() -> {
+          ScrapedMetrics left = new ScrapedMetrics();
+          left.add(get(servers.get(0).clientUrl() + "/metrics"));
+          left.add(get(servers.get(1).clientUrl() + "/metrics"));
+          return left.samplesOf("etcd_network_peer_sent_failures_total").stream()
+                  .filter(sample -> id.equals(sample.labels().get("To")))
+                  .anyMatch(sample -> sample.value() > 0)
+              && left.samplesOf("etcd_network_active_peers").stream()
+                  .filter(sample -> id.equals(sample.labels().get("Remote")))
+                  .allMatch(sample -> sample.value() == 0);
+        });
     assertThat(get(servers.get(0).clientUrl() + "/metrics"))
         .doesNotContain("grpc_server_handling_seconds");
   }

@@ -68,12 +68,11 @@ record RawRequest(String method, Map<String, String> options, byte[] message) {
     headers.put(":authority", "127.0.0.1:" + port);
     headers.put("content-type", "application/grpc");
     headers.put("te", "trailers");
-    options.forEach(
-        (name, value) -> {
-          if (name.startsWith(":") || name.contains("-") || name.equals("te")) {
-            headers.put(name, value);
-          }
-        });
+    options.forEach((name, value) -> {
+      if (name.startsWith(":") || name.contains("-") || name.equals("te")) {
+        headers.put(name, value);
+      }
+    });
     headers.values().removeIf(String::isEmpty);
     return headers;
   }

@@ -31,11 +31,10 @@ class RecordedFieldsTest {
       for (Path file : files.filter(path -> path.toString().endsWith(".txt")).toList()) {
         Transcript.read(file)
             .cases()
-            .forEach(
-                each ->
-                    each.statements().stream()
-                        .map(TranscriptRunner::withoutRepetitions)
-                        .forEach(this::addCall));
+            .forEach(each ->
+                each.statements().stream()
+                    .map(TranscriptRunner::withoutRepetitions)
+                    .forEach(this::addCall));
       }
     }
     SortedSet<String> all = new TreeSet<>();

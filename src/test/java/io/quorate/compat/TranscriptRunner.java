@@ -100,9 +100,8 @@ final class TranscriptRunner implements AutoCloseable {
   private static String expanded(String statement) {
     return REPEATED
         .matcher(statement)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(found.group(1).repeat(Integer.parseInt(found.group(2)))));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(found.group(1).repeat(Integer.parseInt(found.group(2)))));
   }
 
   private List<String> statement(String statement) throws Exception {

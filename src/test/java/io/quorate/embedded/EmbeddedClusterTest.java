@@ -128,11 +128,10 @@ class EmbeddedClusterTest {
     Set<Thread> ofOthers = threads();
     putAndClose();
     await()
-        .untilAsserted(
-            () ->
-                assertThat(threads())
-                    .filteredOn(thread -> thread.getName().startsWith("quorate"))
-                    .isSubsetOf(ofOthers));
+        .untilAsserted(() ->
+            assertThat(threads())
+                .filteredOn(thread -> thread.getName().startsWith("quorate"))
+                .isSubsetOf(ofOthers));
     Set<Thread> threads = threads();
     List<String> files = openFiles();
     List<Path> folders = foldersInMemory();
@@ -144,11 +143,10 @@ class EmbeddedClusterTest {
     assertThat(foldersInMemory()).containsExactlyInAnyOrderElementsOf(folders);
     // Dispatchers end shortly after their last actor.
     await()
-        .untilAsserted(
-            () -> {
-              assertThat(threads()).isSubsetOf(threads);
-              assertThat(openFiles()).hasSizeLessThanOrEqualTo(files.size());
-            });
+        .untilAsserted(() -> {
+          assertThat(threads()).isSubsetOf(threads);
+          assertThat(openFiles()).hasSizeLessThanOrEqualTo(files.size());
+        });
   }
 
   private static URI putAndClose() throws IOException {

@@ -34,12 +34,11 @@ class EmbeddedRepairTest {
       assertThat(damaged.isRunning()).isTrue();
       await()
           .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                try (Keys repaired = new Keys(damaged.endpoint())) {
-                  assertThat(repaired.get("k")).containsExactly("w");
-                }
-              });
+          .untilAsserted(() -> {
+            try (Keys repaired = new Keys(damaged.endpoint())) {
+              assertThat(repaired.get("k")).containsExactly("w");
+            }
+          });
     }
   }
 }

@@ -13,13 +13,12 @@ class Once {
   /** Claims a key that is never deleted. No other caller may use the same {@code owner}. */
   static CompletionStage<Boolean> create(Client client, String key, String owner) {
     return attempt(client, key, owner)
-        .exceptionallyCompose(
-            failure ->
-                ClientException.unwrap(failure) instanceof ClientException.Ambiguous
-                    ? attempt(client, key, owner)
-                        // Whatever stopped the second attempt, the first is still ambiguous.
-                        .exceptionallyCompose(second -> CompletableFuture.failedStage(failure))
-                    : CompletableFuture.failedStage(failure));
+        .exceptionallyCompose(failure ->
+            ClientException.unwrap(failure) instanceof ClientException.Ambiguous
+                ? attempt(client, key, owner)
+                    // Whatever stopped the second attempt, the first is still ambiguous.
+                    .exceptionallyCompose(second -> CompletableFuture.failedStage(failure))
+                : CompletableFuture.failedStage(failure));
   }
 
   private static CompletionStage<Boolean> attempt(Client client, String key, String owner) {

@@ -138,17 +138,16 @@ class RecipesIT extends SingleServerFixture {
     Stages.get(client.put("account/a", "10"));
     CompletionStage<Done<Integer>> moved =
         Stm.of(client)
-            .run(
-                view ->
-                    view.get("account/a")
-                        .thenCombine(
-                            view.get("account/b"),
-                            (a, b) -> {
-                              int left = Integer.parseInt(a.orElse("0")) - 1;
-                              view.put("account/a", "" + left);
-                              view.put("account/b", "" + (Integer.parseInt(b.orElse("0")) + 1));
-                              return left;
-                            }));
+            .run(view ->
+                view.get("account/a")
+                    .thenCombine(
+                        view.get("account/b"),
+                        (a, b) -> {
+                          int left = Integer.parseInt(a.orElse("0")) - 1;
+                          view.put("account/a", "" + left);
+                          view.put("account/b", "" + (Integer.parseInt(b.orElse("0")) + 1));
+                          return left;
+                        }));
     assertThat(Stages.get(moved).value()).isEqualTo(9);
     assertThat(Stages.get(client.get("account/b"))).map(KeyValue::valueText).hasValue("1");
   }

@@ -102,10 +102,9 @@ class SpringContextTest {
     results.allEvents().failed().stream()
         .flatMap(
             event -> event.getRequiredPayload(TestExecutionResult.class).getThrowable().stream())
-        .forEach(
-            failure -> {
-              throw new AssertionError(failure);
-            });
+        .forEach(failure -> {
+          throw new AssertionError(failure);
+        });
     results.testEvents().assertStatistics(numbers -> numbers.succeeded(tests));
     assertThat(CLUSTERS).flatExtracting(Quorate::members).noneMatch(QuorateMember::isRunning);
     assertThat(CLIENTS).as("closed before their cluster").allMatch(CLOSED_IN_TIME::contains);

@@ -25,21 +25,19 @@ class ClusterTimeTest extends SimulatedCluster {
   private List<Long> times(Node node) {
     readIndex(node);
     return node.store()
-        .tryRead(
-            view ->
-                LongStream.rangeClosed(2, view.revision())
-                    .mapToObj(new RevisionTimes(view)::secondsOf)
-                    .toList());
+        .tryRead(view ->
+            LongStream.rangeClosed(2, view.revision())
+                .mapToObj(new RevisionTimes(view)::secondsOf)
+                .toList());
   }
 
   /** Waits until all members know all versions, and agree on the right time. */
   private void awaitAgreement() {
     for (Node node : nodes.values()) {
       PeerCapabilities peers = node.cluster().capabilities();
-      await(
-          () ->
-              peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
-                  && Math.abs(peers.unixSeconds() - now()) <= 1);
+      await(() ->
+          peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
+              && Math.abs(peers.unixSeconds() - now()) <= 1);
     }
   }
 

@@ -84,13 +84,12 @@ class FullDiskTest extends SimulatedCluster {
     volumes.put(id, new Volume(ROOMY.totalBytes(), ROOMY.freeBytes() / 2));
     return CompletableFuture.supplyAsync(
         () ->
-            node.parts.diskSpace.whenRoom(
-                () -> {
-                  if (volumes.containsKey(id)) {
-                    throw new DiskFullException(store(id));
-                  }
-                  return true;
-                }),
+            node.parts.diskSpace.whenRoom(() -> {
+              if (volumes.containsKey(id)) {
+                throw new DiskFullException(store(id));
+              }
+              return true;
+            }),
         node.threads().readerPool());
   }
 

@@ -56,10 +56,9 @@ class PeerSocketsTest extends SocketCluster {
     put(leader(), "k", "v");
     assertThat(keys(added)).hasSize(1);
     assertThat(nodes.values())
-        .noneMatch(
-            node ->
-                Adapter.toClassic(node.threads().system())
-                    .hasExtension(SerializationExtension$.MODULE$));
+        .noneMatch(node ->
+            Adapter.toClassic(node.threads().system())
+                .hasExtension(SerializationExtension$.MODULE$));
   }
 
   @Test

@@ -107,13 +107,12 @@ abstract class SimulatedCluster extends TestCluster {
 
   /** A client of a process that is no member. */
   MembersClient peers() {
-    return MembersClients.of(
-        (url, kind, request, timeout) -> {
-          SimPeers any = world.network().listening.values().iterator().next();
-          var response = any.requestUrl(url, kind, request, timeout);
-          stepUntil(response.toCompletableFuture()::isDone);
-          return response;
-        });
+    return MembersClients.of((url, kind, request, timeout) -> {
+      SimPeers any = world.network().listening.values().iterator().next();
+      var response = any.requestUrl(url, kind, request, timeout);
+      stepUntil(response.toCompletableFuture()::isDone);
+      return response;
+    });
   }
 
   void pass(Duration duration) {

@@ -303,12 +303,11 @@ class FlagEffectsTest {
         Client writer = client(small)) {
       long old = Stages.get(writer.put("k", "v")).revision();
       await()
-          .until(
-              () -> {
-                Stages.get(writer.put("k", "v"));
-                return Stages.get(
-                    writer.range(Range.of("k").at(old)).handle((found, why) -> why != null));
-              });
+          .until(() -> {
+            Stages.get(writer.put("k", "v"));
+            return Stages.get(
+                writer.range(Range.of("k").at(old)).handle((found, why) -> why != null));
+          });
       assertRefused(
           writer.put("k", "v".repeat(200_000)), "etcdserver: mvcc: database space exceeded");
     }
@@ -324,12 +323,11 @@ class FlagEffectsTest {
       Logs.configure(new ServerConfig.Logging(LogLevel.WARN, LogFormat.JSON), log);
       Stages.get(writer.put("k", "v"));
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(log.toString(StandardCharsets.UTF_8))
-                      .contains("\"response type\":\"/etcdserverpb.KV/Put\",\"request size\":6")
-                      .contains("\"key\":\"k\",\"stage\":")
-                      .contains("\"msg\":\"apply request took too long\""));
+          .untilAsserted(() ->
+              assertThat(log.toString(StandardCharsets.UTF_8))
+                  .contains("\"response type\":\"/etcdserverpb.KV/Put\",\"request size\":6")
+                  .contains("\"key\":\"k\",\"stage\":")
+                  .contains("\"msg\":\"apply request took too long\""));
     } finally {
       Logs.configure(new ServerConfig.Logging(LogLevel.WARN, LogFormat.CONSOLE), System.err);
     }
@@ -356,10 +354,8 @@ class FlagEffectsTest {
     }
     try (Stream<Path> log = Files.list(dir.resolve("default.quorate/member/journal"))) {
       assertThat(log.filter(Files::isRegularFile))
-          .anySatisfy(
-              file ->
-                  assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                      .contains("$2a$05$"));
+          .anySatisfy(file ->
+              assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).contains("$2a$05$"));
     }
   }
 

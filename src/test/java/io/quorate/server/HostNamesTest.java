@@ -61,10 +61,8 @@ class HostNamesTest {
     assertThat(ctl("put", "k", "v")).endsWith("OK\n");
     shakeHandsAsGoDoes();
     await()
-        .until(
-            () ->
-                log("m0").lines().filter(line -> line.contains("reachable in the fleet")).count()
-                    >= 2);
+        .until(() ->
+            log("m0").lines().filter(line -> line.contains("reachable in the fleet")).count() >= 2);
   }
 
   /** Unlike the JDK, Go sends a name with an underscore to the server. */

@@ -114,12 +114,11 @@ class HostSettingsIT {
       writeAndDefragment(member);
       try (EtcdClient client = new EtcdClient(member.endpoint())) {
         await()
-            .untilAsserted(
-                () -> {
-                  client.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v".repeat(200_000)));
-                  assertThat(backing.resolve("member/store").toFile().listFiles(File::isDirectory))
-                      .hasSize(1);
-                });
+            .untilAsserted(() -> {
+              client.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v".repeat(200_000)));
+              assertThat(backing.resolve("member/store").toFile().listFiles(File::isDirectory))
+                  .hasSize(1);
+            });
       }
       member.terminate();
       member.start();

@@ -48,7 +48,8 @@ class LauncherSettingsTest extends LauncherTree {
         -Dutl
         [serve]
         -XX:+UseZGC
-        -Xmx2g""");
+        -Xmx2g\
+        """);
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))

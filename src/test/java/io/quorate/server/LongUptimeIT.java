@@ -111,10 +111,9 @@ class LongUptimeIT {
         ServerProcess second = servers.get(1)) {
       ServerProcess.startAll(List.of(first, second));
       await()
-          .until(
-              () ->
-                  renewalsSinceTheLastHandshake(first, "fleet") >= 20
-                      && renewalsSinceTheLastHandshake(first, "quorate-pekko") >= 20);
+          .until(() ->
+              renewalsSinceTheLastHandshake(first, "fleet") >= 20
+                  && renewalsSinceTheLastHandshake(first, "quorate-pekko") >= 20);
     }
   }
 

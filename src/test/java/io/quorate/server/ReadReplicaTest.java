@@ -104,11 +104,10 @@ class ReadReplicaTest {
   }
 
   private static void assertRefused(TextCalls calls, Map<String, String> requests) {
-    requests.forEach(
-        (method, request) ->
-            assertThat(calls.start(method, request).status().getDescription())
-                .as(method)
-                .isEqualTo(REFUSED));
+    requests.forEach((method, request) ->
+        assertThat(calls.start(method, request).status().getDescription())
+            .as(method)
+            .isEqualTo(REFUSED));
   }
 
   private TestCall watchRequiringLeader() {

@@ -50,14 +50,13 @@ class ReleasedDataTest {
   private static void awaitKeyCount(TestMember member, Client client) {
     URI metrics = URI.create("http://127.0.0.1:" + member.clients() + "/metrics");
     await()
-        .untilAsserted(
-            () -> {
-              long keys = get(client.count(Interval.all()));
-              try (InputStream page = metrics.toURL().openStream()) {
-                assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
-                    .contains("\netcd_debugging_mvcc_keys_total " + keys + "\n");
-              }
-            });
+        .untilAsserted(() -> {
+          long keys = get(client.count(Interval.all()));
+          try (InputStream page = metrics.toURL().openStream()) {
+            assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                .contains("\netcd_debugging_mvcc_keys_total " + keys + "\n");
+          }
+        });
   }
 
   private static long number(Properties said, String name) {

@@ -68,11 +68,10 @@ class UnixUrlsTest {
           .extracting(Member::getName)
           .containsExactlyInAnyOrder("m1", "m2", "m3");
       assertThat(memberList().getMembersList())
-          .allSatisfy(
-              member -> {
-                assertThat(member.getClientURLs(0)).startsWith(url("c"));
-                assertThat(member.getPeerURLs(0)).startsWith(url("p"));
-              })
+          .allSatisfy(member -> {
+            assertThat(member.getClientURLs(0)).startsWith(url("c"));
+            assertThat(member.getPeerURLs(0)).startsWith(url("p"));
+          })
           .hasSize(3);
     } finally {
       for (EmbeddedMember member : members) {

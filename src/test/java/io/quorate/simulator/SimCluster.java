@@ -144,10 +144,8 @@ final class SimCluster implements SimNode.Listener {
         && membership.voters().stream()
             .filter(id -> !isLost(id))
             .map(this::find)
-            .allMatch(
-                node ->
-                    node != null
-                        && NodeProbe.checkpoint(node.node()).membership().equals(membership));
+            .allMatch(node ->
+                node != null && NodeProbe.checkpoint(node.node()).membership().equals(membership));
   }
 
   boolean needsRepair() {

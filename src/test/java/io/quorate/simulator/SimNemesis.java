@@ -190,12 +190,11 @@ final class SimNemesis {
   private void actOnLeader(Predicate<RaftCore> what, SimFault fault) {
     SimNode leader = cluster.leader();
     if (leader != null) {
-      leader.act(
-          core -> {
-            if (what.test(core)) {
-              cluster.stats.count(fault);
-            }
-          });
+      leader.act(core -> {
+        if (what.test(core)) {
+          cluster.stats.count(fault);
+        }
+      });
     }
   }
 
@@ -205,14 +204,13 @@ final class SimNemesis {
   }
 
   private void campaign(SimNode node, SimFault fault) {
-    node.act(
-        core -> {
-          // The member assumes that its leader has ended.
-          core.forgetLeader();
-          if (core.campaign()) {
-            cluster.stats.count(fault);
-          }
-        });
+    node.act(core -> {
+      // The member assumes that its leader has ended.
+      core.forgetLeader();
+      if (core.campaign()) {
+        cluster.stats.count(fault);
+      }
+    });
   }
 
   /**

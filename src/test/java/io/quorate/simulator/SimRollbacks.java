@@ -110,12 +110,11 @@ final class SimRollbacks {
           return at.requests()
               .readIndex()
               .thenCompose(serves -> SimRequest.Proposal.write(put, null).submitTo(at.requests()))
-              .thenApply(
-                  done -> {
-                    long revision = ((CommandResponse.Written) done).result().revision();
-                    newestRevision = Math.max(newestRevision, revision);
-                    return done;
-                  });
+              .thenApply(done -> {
+                long revision = ((CommandResponse.Written) done).result().revision();
+                newestRevision = Math.max(newestRevision, revision);
+                return done;
+              });
         });
   }
 

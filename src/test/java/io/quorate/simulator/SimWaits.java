@@ -104,12 +104,11 @@ final class SimWaits {
   private boolean allServe() {
     return cluster.leader() != null
         && cluster.nodes().stream()
-            .allMatch(
-                node ->
-                    node.isReady()
-                        && node.node().readiness().isServing()
-                        && node.node().state().status().applied() + 3
-                            > cluster.leader().core().log().commit());
+            .allMatch(node ->
+                node.isReady()
+                    && node.node().readiness().isServing()
+                    && node.node().state().status().applied() + 3
+                        > cluster.leader().core().log().commit());
   }
 
   private void underLoad(Runnable trouble) {
@@ -264,11 +263,10 @@ final class SimWaits {
     expect(
         "a snapshot",
         MAINTENANCE_SECONDS,
-        calling(
-            at ->
-                at.maintenance()
-                    .openSnapshot()
-                    .whenComplete((pages, failure) -> assertDoesNotThrow(pages::close))));
+        calling(at ->
+            at.maintenance()
+                .openSnapshot()
+                .whenComplete((pages, failure) -> assertDoesNotThrow(pages::close))));
     expect("the keys of a lease", MAINTENANCE_SECONDS, LEASE_KEYS);
   }
 

@@ -93,11 +93,10 @@ public final class ClusterHistory {
   public synchronized void verify() {
     assertThat(violation).isNull();
     Map<String, TreeMap<Long, String>> states = new TreeMap<>();
-    log.forEach(
-        (revision, change) ->
-            states
-                .computeIfAbsent(change.key().utf8(), key -> new TreeMap<>())
-                .put(revision, change.isDelete() ? DELETED : change.kv().valueText()));
+    log.forEach((revision, change) ->
+        states
+            .computeIfAbsent(change.key().utf8(), key -> new TreeMap<>())
+            .put(revision, change.isDelete() ? DELETED : change.kv().valueText()));
     assertThat(writtenValues()).as("each write happened once").doesNotHaveDuplicates();
     for (Operation each : operations) {
       Map.Entry<Long, String> state =

@@ -27,12 +27,11 @@ public final class Stages {
   /** Returns the failure of a stage. */
   public static Throwable failure(CompletionStage<?> stage) {
     return get(
-        stage.handle(
-            (done, failure) -> {
-              if (failure == null) {
-                throw new AssertionError("did not fail, but completed with " + done);
-              }
-              return failure;
-            }));
+        stage.handle((done, failure) -> {
+          if (failure == null) {
+            throw new AssertionError("did not fail, but completed with " + done);
+          }
+          return failure;
+        }));
   }
 }

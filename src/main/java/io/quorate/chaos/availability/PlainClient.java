@@ -76,25 +76,23 @@ final class PlainClient implements AutoCloseable {
     }
     PlainStream<Q, A> stream = new PlainStream<>(method, request, result::complete);
     var unused =
-        result.whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                schedule(Duration.ZERO, () -> stream.end(Code.CANCELLED, ""));
-              }
-            });
+        result.whenComplete((response, failure) -> {
+          if (failure != null) {
+            schedule(Duration.ZERO, () -> stream.end(Code.CANCELLED, ""));
+          }
+        });
     stream
         .status()
-        .thenAccept(
-            status -> {
-              if (attempt < ATTEMPTS_MAX && isRetried(method, status)) {
-                boolean pauses = attempt % (connections.size() / 2 + 1) == 0;
-                schedule(
-                    pauses ? BACKOFF : Duration.ZERO,
-                    () -> attempt(method, request, attempt + 1, result));
-              } else {
-                result.completeExceptionally(status);
-              }
-            });
+        .thenAccept(status -> {
+          if (attempt < ATTEMPTS_MAX && isRetried(method, status)) {
+            boolean pauses = attempt % (connections.size() / 2 + 1) == 0;
+            schedule(
+                pauses ? BACKOFF : Duration.ZERO,
+                () -> attempt(method, request, attempt + 1, result));
+          } else {
+            result.completeExceptionally(status);
+          }
+        });
     start(stream);
   }
 

@@ -45,12 +45,11 @@ public final class Completeness implements Checker {
       }
     }
     List<String> few = new ArrayList<>();
-    answered.forEach(
-        (workload, count) -> {
-          if (count < OPERATIONS_MIN) {
-            few.add(workload + " " + count);
-          }
-        });
+    answered.forEach((workload, count) -> {
+      if (count < OPERATIONS_MIN) {
+        few.add(workload + " " + count);
+      }
+    });
     long all = answered.values().stream().mapToLong(Long::longValue).sum();
     return answered.isEmpty() || !few.isEmpty()
         ? Finding.inconclusive(

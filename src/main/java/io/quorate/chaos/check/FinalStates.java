@@ -62,17 +62,16 @@ public final class FinalStates implements Checker {
       if (known != null) {
         finding.countChecked(Math.max(1, each.rows().size()));
         difference(known, each)
-            .ifPresent(
-                key ->
-                    finding.broken(
-                        known.member()
-                            + " and "
-                            + each.member()
-                            + " are at "
-                            + each.revision()
-                            + " and differ in "
-                            + key,
-                        List.of(known, each)));
+            .ifPresent(key ->
+                finding.broken(
+                    known.member()
+                        + " and "
+                        + each.member()
+                        + " are at "
+                        + each.revision()
+                        + " and differ in "
+                        + key,
+                    List.of(known, each)));
       }
       if (!upToDate.contains(each.member())) {
         finding.inconclusive(

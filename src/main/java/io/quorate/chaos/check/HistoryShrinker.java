@@ -146,11 +146,10 @@ final class HistoryShrinker {
                 && operation.reply().map(reply -> !reply.succeeded()).orElse(true));
     boolean isGuarded =
         operation.request().compares().stream()
-            .anyMatch(
-                compare ->
-                    compare.field() == Comparison.Field.VALUE
-                        ? values.contains(compare.expected())
-                        : removed);
+            .anyMatch(compare ->
+                compare.field() == Comparison.Field.VALUE
+                    ? values.contains(compare.expected())
+                    : removed);
     return isLoose || isGuarded || hasRead(operation, values, removed);
   }
 

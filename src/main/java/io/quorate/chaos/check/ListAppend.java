@@ -209,10 +209,8 @@ public final class ListAppend implements Checker {
             version.key() + " is [" + version.list() + "] and [" + whole.list() + "]",
             List.of(version.observedBy(), whole.observedBy()));
         VersionOrders.split(version.list())
-            .forEach(
-                name ->
-                    checkElement(
-                        new VersionOrders.Element(version.key(), name), version.observedBy()));
+            .forEach(name ->
+                checkElement(new VersionOrders.Element(version.key(), name), version.observedBy()));
       }
       findings.intermediate.countChecked();
       ListTransaction writer = writers.get(ListTransaction.element(version));

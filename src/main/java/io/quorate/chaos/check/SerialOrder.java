@@ -354,9 +354,8 @@ public final class SerialOrder implements Checker {
         change
             .value()
             .map(value -> new Written(key, value))
-            .ifPresent(
-                written ->
-                    done.computeIfAbsent(written, w -> new ArrayList<>()).add(change.source()));
+            .ifPresent(written ->
+                done.computeIfAbsent(written, w -> new ArrayList<>()).add(change.source()));
       }
     }
     return done;

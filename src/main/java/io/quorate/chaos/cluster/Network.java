@@ -63,11 +63,10 @@ public final class Network implements AutoCloseable {
     synchronized (names) {
       names.remove(name);
     }
-    loop.call(
-        () -> {
-          loop.removeMember(name);
-          return name;
-        });
+    loop.call(() -> {
+      loop.removeMember(name);
+      return name;
+    });
   }
 
   /**
@@ -120,11 +119,10 @@ public final class Network implements AutoCloseable {
    * to their other end now.
    */
   public void heal() {
-    loop.call(
-        () -> {
-          loop.heal();
-          return loop;
-        });
+    loop.call(() -> {
+      loop.heal();
+      return loop;
+    });
   }
 
   /** Resets all connections of clients, drops their held bytes, and returns their number. */
@@ -145,11 +143,10 @@ public final class Network implements AutoCloseable {
 
   private void change(String from, String to, UnaryOperator<LinkRule> change) {
     DirectedLink link = link(from, to);
-    loop.call(
-        () -> {
-          loop.rule(link, change.apply(loop.rule(link)));
-          return link;
-        });
+    loop.call(() -> {
+      loop.rule(link, change.apply(loop.rule(link)));
+      return link;
+    });
   }
 
   private DirectedLink link(String from, String to) {

@@ -119,15 +119,14 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
       throw new IllegalStateException("the network failed", failure);
     }
     CompletableFuture<T> answer = new CompletableFuture<>();
-    tasks.add(
-        () -> {
-          try {
-            T found = question.get();
-            completions.add(() -> answer.complete(found));
-          } catch (RuntimeException e) {
-            completions.add(() -> answer.completeExceptionally(e));
-          }
-        });
+    tasks.add(() -> {
+      try {
+        T found = question.get();
+        completions.add(() -> answer.complete(found));
+      } catch (RuntimeException e) {
+        completions.add(() -> answer.completeExceptionally(e));
+      }
+    });
     selector.wakeup();
     try {
       return answer.get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
@@ -143,12 +142,11 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
 
   /** Adds a proxy, which listens only while its target does. */
   void addListener(ProxyListener listener) {
-    call(
-        () -> {
-          listeners.add(listener);
-          updateListeners();
-          return listener;
-        });
+    call(() -> {
+      listeners.add(listener);
+      updateListeners();
+      return listener;
+    });
   }
 
   /** Returns 127.0.0.1, even if the JDK prefers IPv6. */
@@ -310,23 +308,20 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
   /** Polls the listening ports on the other thread, and then updates the listeners. */
   private void poll() {
     isPolling = true;
-    lookups.execute(
-        () -> {
-          long began = System.nanoTime();
-          Set<Integer> listening = listening();
-          long ended = System.nanoTime();
-          tasks.add(
-              () -> {
-                isPolling = false;
-                nextPollNanos =
-                    ended + Math.max(POLL_PAUSE_NANOS, POLL_PAUSE_FACTOR * (ended - began));
-                if (began - updatedNanos >= 0) {
-                  updateListeners(listening);
-                }
-                needsPoll |= targetEndedNanos - began >= 0;
-              });
-          selector.wakeup();
-        });
+    lookups.execute(() -> {
+      long began = System.nanoTime();
+      Set<Integer> listening = listening();
+      long ended = System.nanoTime();
+      tasks.add(() -> {
+        isPolling = false;
+        nextPollNanos = ended + Math.max(POLL_PAUSE_NANOS, POLL_PAUSE_FACTOR * (ended - began));
+        if (began - updatedNanos >= 0) {
+          updateListeners(listening);
+        }
+        needsPoll |= targetEndedNanos - began >= 0;
+      });
+      selector.wakeup();
+    });
   }
 
   private Set<Integer> listening() {
@@ -416,13 +411,12 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
       return;
     }
     List<Optional<String>> dialers = findDialers(dials);
-    tasks.add(
-        () -> {
-          lookupsInFlight -= dials.size();
-          for (int i = 0; i < dials.size(); i++) {
-            connect(dials.get(i).listener(), dials.get(i).channel(), dialers.get(i));
-          }
-        });
+    tasks.add(() -> {
+      lookupsInFlight -= dials.size();
+      for (int i = 0; i < dials.size(); i++) {
+        connect(dials.get(i).listener(), dials.get(i).channel(), dialers.get(i));
+      }
+    });
     selector.wakeup();
   }
 

@@ -44,10 +44,9 @@ public final class EtcdDifferences {
 
   private static boolean hasUnknownComparison(TxnRequest txn) {
     return txn.getCompareList().stream()
-            .anyMatch(
-                compare ->
-                    compare.getTarget() == Compare.CompareTarget.UNRECOGNIZED
-                        || compare.getResult() == Compare.CompareResult.UNRECOGNIZED)
+            .anyMatch(compare ->
+                compare.getTarget() == Compare.CompareTarget.UNRECOGNIZED
+                    || compare.getResult() == Compare.CompareResult.UNRECOGNIZED)
         || RequestChecks.operations(txn).stream()
             .anyMatch(operation -> hasUnknownComparison(operation.getRequestTxn()));
   }

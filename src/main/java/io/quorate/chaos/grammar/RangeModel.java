@@ -66,9 +66,8 @@ final class RangeModel {
     }
     return dropped.stream()
         .distinct()
-        .map(
-            drop ->
-                read.stream().filter(kv -> !kv.equals(drop)).map(kv -> project(range, kv)).toList())
+        .map(drop ->
+            read.stream().filter(kv -> !kv.equals(drop)).map(kv -> project(range, kv)).toList())
         .toList();
   }
 

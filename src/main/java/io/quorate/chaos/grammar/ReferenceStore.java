@@ -298,9 +298,8 @@ public final class ReferenceStore {
 
   private boolean holds(TxnRequest txn, long revision) {
     return txn.getCompareList().stream()
-        .allMatch(
-            c ->
-                RangeModel.holds(c, log.at(KeyInterval.of(c.getKey(), c.getRangeEnd()), revision)));
+        .allMatch(c ->
+            RangeModel.holds(c, log.at(KeyInterval.of(c.getKey(), c.getRangeEnd()), revision)));
   }
 
   private CompactionResponse compact(CompactionRequest request) {
@@ -321,11 +320,10 @@ public final class ReferenceStore {
   private List<CallResult> hashes(long revision) {
     List<CallResult> answers =
         new ArrayList<>(
-            one(
-                () -> {
-                  checkReadable(revision);
-                  return hash(revision > 0 ? revision : revision(), false);
-                }));
+            one(() -> {
+              checkReadable(revision);
+              return hash(revision > 0 ? revision : revision(), false);
+            }));
     HashKVResponse remembered = hashByCompaction.get(revision);
     if (remembered != null && revision != 0) {
       answers.add(new CallResult.Response(remembered.toBuilder().setHeader(header()).build()));

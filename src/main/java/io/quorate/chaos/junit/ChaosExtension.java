@@ -104,14 +104,13 @@ public final class ChaosExtension
   /** Returns the cluster of a method, which the first call starts. */
   private static ChaosCluster started(ExtensionContext context) {
     return chaosCluster(context)
-        .orElseGet(
-            () -> {
-              ChaosCluster cluster = new ChaosCluster(settings(context));
-              // From now on JUnit closes it, even after a failure.
-              Contexts.getOrCreate(store(context), ChaosCluster.class, () -> cluster);
-              cluster.start();
-              return cluster;
-            });
+        .orElseGet(() -> {
+          ChaosCluster cluster = new ChaosCluster(settings(context));
+          // From now on JUnit closes it, even after a failure.
+          Contexts.getOrCreate(store(context), ChaosCluster.class, () -> cluster);
+          cluster.start();
+          return cluster;
+        });
   }
 
   @Override

@@ -45,10 +45,8 @@ public final class ExternalFaultTarget extends FaultTarget {
     for (String name : hook.kinds()) {
       kinds.add(
           Kind.of(name)
-              .orElseThrow(
-                  () ->
-                      new IOException(
-                          "the hook knows " + name + ", which is not a kind of fault")));
+              .orElseThrow(() ->
+                  new IOException("the hook knows " + name + ", which is not a kind of fault")));
     }
     return kinds;
   }

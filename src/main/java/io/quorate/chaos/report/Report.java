@@ -173,13 +173,10 @@ public final class Report {
         new TreeMap<>(statistics.run().map(Fact.Run::options).orElse(Map.of()));
     options.entrySet().stream()
         .limit(OPTIONS_MAX)
-        .forEach(
-            each ->
-                table
-                    .cell(
-                        "mono",
-                        ReportText.truncateWithLength(each.getKey(), FactText.TEXT_CHARS_MAX))
-                    .cell("mono", ReportText.truncateWithLength(each.getValue(), WHY_CHARS_MAX)));
+        .forEach(each ->
+            table
+                .cell("mono", ReportText.truncateWithLength(each.getKey(), FactText.TEXT_CHARS_MAX))
+                .cell("mono", ReportText.truncateWithLength(each.getValue(), WHY_CHARS_MAX)));
     table.end();
     noteOmitted(options.size() - OPTIONS_MAX, "option");
     out.close();

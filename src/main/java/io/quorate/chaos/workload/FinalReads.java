@@ -64,12 +64,11 @@ final class FinalReads {
   static long revision(Client client, HistoryRecorder recorder)
       throws IOException, InterruptedException {
     RecordingClient reader = new RecordingClient(Fact.FINAL + "-0", "", client, recorder);
-    return repeat(
-        () ->
-            reader
-                .invoke(Request.of(new Step.Read("nothing")))
-                .orElseThrow(() -> new IOException("no answer to the final read"))
-                .revision());
+    return repeat(() ->
+        reader
+            .invoke(Request.of(new Step.Read("nothing")))
+            .orElseThrow(() -> new IOException("no answer to the final read"))
+            .revision());
   }
 
   /** Records the keys and the hash of each member. */

@@ -56,9 +56,8 @@ public final class GrammarClients implements Clients {
     this.rate = settings.rate();
     this.recorder = recorder;
     enableLogins(List.copyOf(endpoints.values()));
-    endpoints.forEach(
-        (member, url) ->
-            byMember.put(member, new CallClient(url, Optional.of(ROOT), CALL_TIMEOUT)));
+    endpoints.forEach((member, url) ->
+        byMember.put(member, new CallClient(url, Optional.of(ROOT), CALL_TIMEOUT)));
     this.clusterClient =
         WorkloadRunner.clientBuilder(List.copyOf(endpoints.values()))
             .user(ROOT.user(), ROOT.password())
@@ -106,13 +105,12 @@ public final class GrammarClients implements Clients {
   @Override
   public void startAll() {
     threads.start(NAME + "-0", workload, TimeUnit.SECONDS.toNanos(1) / rate);
-    endpoints.forEach(
-        (member, url) ->
-            threads.start(
-                "anonymous-" + member,
-                new AnonymousWorkload(
-                    member, new CallClient(url, Optional.empty(), CALL_TIMEOUT), recorder),
-                ANONYMOUS_EVERY.toNanos()));
+    endpoints.forEach((member, url) ->
+        threads.start(
+            "anonymous-" + member,
+            new AnonymousWorkload(
+                member, new CallClient(url, Optional.empty(), CALL_TIMEOUT), recorder),
+            ANONYMOUS_EVERY.toNanos()));
   }
 
   @Override

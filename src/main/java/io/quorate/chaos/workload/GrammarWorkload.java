@@ -109,13 +109,12 @@ final class GrammarWorkload implements Workload {
   }
 
   private void sendFinal(String member, Call call) throws IOException, InterruptedException {
-    FinalReads.repeat(
-        () -> {
-          if (!send(member, call)) {
-            throw new IOException("no answer to the final read of " + member);
-          }
-          return call;
-        });
+    FinalReads.repeat(() -> {
+      if (!send(member, call)) {
+        throw new IOException("no answer to the final read of " + member);
+      }
+      return call;
+    });
   }
 
   /** Returns whether the member has answered. */

@@ -96,12 +96,11 @@ public final class WorkloadRunner implements Clients {
 
   @Override
   public void startAll() {
-    byMember.forEach(
-        (member, client) -> {
-          String name = member.isEmpty() ? "all" : member;
-          watch(new RecordingWatcher("watch-" + name, member, client, "", recorder));
-          watch(new RecordingWatcher("watch-some-" + name, member, client, QUIET_PREFIX, recorder));
-        });
+    byMember.forEach((member, client) -> {
+      String name = member.isEmpty() ? "all" : member;
+      watch(new RecordingWatcher("watch-" + name, member, client, "", recorder));
+      watch(new RecordingWatcher("watch-some-" + name, member, client, QUIET_PREFIX, recorder));
+    });
     List<String> members = byMember.keySet().stream().filter(it -> !replicas.contains(it)).toList();
     long pause =
         TimeUnit.SECONDS.toNanos(1)

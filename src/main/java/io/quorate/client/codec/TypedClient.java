@@ -163,14 +163,13 @@ public final class TypedClient<T> {
   /** Unlike {@code thenApply}, it wraps no failure, and cancelling it cancels the call. */
   private static <A, R> CompletionStage<R> map(CompletionStage<A> call, Function<A, R> mapper) {
     ClientFuture<R> mapped = new ClientFuture<>();
-    call.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            mapped.complete(mapper.apply(result));
-          } else {
-            mapped.completeExceptionally(failure);
-          }
-        });
+    call.whenComplete((result, failure) -> {
+      if (failure == null) {
+        mapped.complete(mapper.apply(result));
+      } else {
+        mapped.completeExceptionally(failure);
+      }
+    });
     var unused = mapped.whenComplete((result, failure) -> call.toCompletableFuture().cancel(false));
     return mapped;
   }

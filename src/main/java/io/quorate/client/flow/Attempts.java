@@ -77,14 +77,13 @@ public final class Attempts<T> {
   private void attempt(int number) {
     CompletionStage<T> stage = operation.get();
     current = stage;
-    stage.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            onFailure(number, ClientException.unwrap(failure));
-          } else if (!result.complete(value)) {
-            discard.accept(value);
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      if (failure != null) {
+        onFailure(number, ClientException.unwrap(failure));
+      } else if (!result.complete(value)) {
+        discard.accept(value);
+      }
+    });
     if (result.isDone()) {
       cancel();
     }

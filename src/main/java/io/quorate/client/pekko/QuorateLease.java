@@ -279,11 +279,10 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   private CompletionStage<Boolean> take(Operation operation, Optional<KeyValue> found) {
     return client
         .lease(settings().timeoutSettings().getHeartbeatTimeout())
-        .thenCompose(
-            lease ->
-                adopt(operation, lease)
-                    ? write(operation, lease, found, 1)
-                    : lease.revoke().thenApply(revoked -> false));
+        .thenCompose(lease ->
+            adopt(operation, lease)
+                ? write(operation, lease, found, 1)
+                : lease.revoke().thenApply(revoked -> false));
   }
 
   private synchronized boolean adopt(Operation operation, Lease lease) {
@@ -306,11 +305,10 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
       return failedFuture(new IllegalStateException("no write of its key was confirmed"));
     }
     return replace(found, put(lease))
-        .exceptionallyCompose(
-            failure ->
-                ClientException.unwrap(failure) instanceof ClientException.Ambiguous
-                    ? client.get(key)
-                    : failedFuture(failure))
+        .exceptionallyCompose(failure ->
+            ClientException.unwrap(failure) instanceof ClientException.Ambiguous
+                ? client.get(key)
+                : failedFuture(failure))
         .thenCompose(now -> write(operation, lease, now, writes + 1));
   }
 
@@ -364,11 +362,10 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
       var unused =
           CompletableFuture.runAsync(
                   () -> callback.apply(Option.apply(exception(message, reason))), executor)
-              .exceptionally(
-                  failure -> {
-                    log.error(failure, "the callback of lease {} has failed", key.utf8());
-                    return null;
-                  });
+              .exceptionally(failure -> {
+                log.error(failure, "the callback of lease {} has failed", key.utf8());
+                return null;
+              });
     }
   }
 

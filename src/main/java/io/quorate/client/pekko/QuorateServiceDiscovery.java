@@ -66,14 +66,13 @@ public final class QuorateServiceDiscovery extends ServiceDiscovery {
             read.completeExceptionally(attempts.explain(new DiscoveryTimeoutException(timedOut))));
     var unused =
         read.thenApply(found -> resolve(lookup, keys, found))
-            .whenComplete(
-                (resolved, failure) -> {
-                  if (failure == null) {
-                    promise.success(resolved);
-                  } else {
-                    promise.failure(ClientException.unwrap(failure));
-                  }
-                });
+            .whenComplete((resolved, failure) -> {
+              if (failure == null) {
+                promise.success(resolved);
+              } else {
+                promise.failure(ClientException.unwrap(failure));
+              }
+            });
     return promise.future();
   }
 

@@ -88,11 +88,10 @@ public final class SelfRegistration implements ExtensionIdProvider {
         Registration.start(SharedClient.of(system), key, value, config.getDuration("time-to-live"));
     registration
         .ended()
-        .exceptionally(
-            failure -> {
-              system.log().error(ClientException.unwrap(failure), "cannot register {}", key);
-              return null;
-            });
+        .exceptionally(failure -> {
+          system.log().error(ClientException.unwrap(failure), "cannot register {}", key);
+          return null;
+        });
     return registration;
   }
 

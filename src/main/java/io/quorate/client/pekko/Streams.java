@@ -48,9 +48,8 @@ public final class Streams {
               + " or use watch()");
     }
     return watch(client, watch)
-        .mapConcat(
-            signal ->
-                signal instanceof WatchSignal.Changes changes ? changes.changes() : List.of());
+        .mapConcat(signal ->
+            signal instanceof WatchSignal.Changes changes ? changes.changes() : List.of());
   }
 
   /** The states of a lease; ends after {@link LeaseState.Lost}. See {@link Lease#states}. */

@@ -122,16 +122,14 @@ final class ClaimLoop {
   }
 
   private <T> void after(CompletionStage<T> step, Consumer<T> next) {
-    step.whenComplete(
-        (value, failure) ->
-            execute(
-                () -> {
-                  if (failure == null) {
-                    next.accept(value);
-                  } else {
-                    onFailure(ClientException.unwrap(failure));
-                  }
-                }));
+    step.whenComplete((value, failure) ->
+        execute(() -> {
+          if (failure == null) {
+            next.accept(value);
+          } else {
+            onFailure(ClientException.unwrap(failure));
+          }
+        }));
   }
 
   private void onClaimed(Claim made) {
@@ -196,18 +194,17 @@ final class ClaimLoop {
   <T> CompletionStage<T> await(Supplier<Optional<T>> condition) {
     ClientFuture<T> future = new ClientFuture<>();
     Waiter<T> waiter = new Waiter<>(future, condition);
-    execute(
-        () -> {
-          if (end != null) {
-            future.completeExceptionally(end);
-          } else if (waiters.size() >= WAITERS_MAX) {
-            future.completeExceptionally(new RecipeException.Crowded(WAITERS_MAX));
-          } else {
-            waiters.add(waiter);
-            var unused = future.whenComplete((done, why) -> execute(() -> waiters.remove(waiter)));
-            waiter.check();
-          }
-        });
+    execute(() -> {
+      if (end != null) {
+        future.completeExceptionally(end);
+      } else if (waiters.size() >= WAITERS_MAX) {
+        future.completeExceptionally(new RecipeException.Crowded(WAITERS_MAX));
+      } else {
+        waiters.add(waiter);
+        var unused = future.whenComplete((done, why) -> execute(() -> waiters.remove(waiter)));
+        waiter.check();
+      }
+    });
     return future;
   }
 
@@ -227,18 +224,16 @@ final class ClaimLoop {
   CompletionStage<Void> closeAsync() {
     isClosing = true;
     ClientFuture<Void> deleted = new ClientFuture<>();
-    execute(
-        () -> {
-          Throwable earlier = end;
-          stop(earlier == null ? new RecipeException.Closed(what) : earlier)
-              .whenComplete(
-                  (revoked, failure) -> {
-                    if (earlier == null) {
-                      ended.complete(null);
-                    }
-                    settle(deleted, failure);
-                  });
-        });
+    execute(() -> {
+      Throwable earlier = end;
+      stop(earlier == null ? new RecipeException.Closed(what) : earlier)
+          .whenComplete((revoked, failure) -> {
+            if (earlier == null) {
+              ended.complete(null);
+            }
+            settle(deleted, failure);
+          });
+    });
     return deleted;
   }
 

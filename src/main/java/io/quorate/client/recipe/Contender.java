@@ -55,14 +55,13 @@ final class Contender<T> {
 
   /** Starts when {@code lease} is granted, and revokes it unless the result holds the claim. */
   RecipeFuture<T> start(CompletionStage<Lease> lease) {
-    lease.whenComplete(
-        (granted, failure) -> {
-          if (failure != null) {
-            fail(failure);
-          } else {
-            onGranted(granted);
-          }
-        });
+    lease.whenComplete((granted, failure) -> {
+      if (failure != null) {
+        fail(failure);
+      } else {
+        onGranted(granted);
+      }
+    });
     return result;
   }
 
@@ -70,14 +69,13 @@ final class Contender<T> {
   private void onGranted(Lease granted) {
     // The caller may end the future in any way, for example with orTimeout or completeOnTimeout.
     var unused =
-        result.whenComplete(
-            (done, failure) -> {
-              stopWaiting();
-              if (done == null || done != handedOver) {
-                // If no member can be reached, the lease expires without keep-alives.
-                granted.revoke();
-              }
-            });
+        result.whenComplete((done, failure) -> {
+          stopWaiting();
+          if (done == null || done != handedOver) {
+            // If no member can be reached, the lease expires without keep-alives.
+            granted.revoke();
+          }
+        });
     granted.lost().thenAccept(how -> fail(new RecipeException.Lost(how)));
     createKey(granted);
   }
@@ -193,15 +191,14 @@ final class Contender<T> {
             change -> keys.contains(change.key()));
     deletion = deleted;
     var unused =
-        deleted.whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                retry(failure, () -> findPredecessors(claim));
-              } else {
-                failures = 0;
-                findPredecessors(claim);
-              }
-            });
+        deleted.whenComplete((done, failure) -> {
+          if (failure != null) {
+            retry(failure, () -> findPredecessors(claim));
+          } else {
+            failures = 0;
+            findPredecessors(claim);
+          }
+        });
     if (result.isDone()) {
       stopWaiting();
     }

@@ -107,16 +107,15 @@ public class DistributedLock {
     RecipeFuture<T> result = new RecipeFuture<>(() -> {});
     var unused =
         result.whenComplete((done, failure) -> acquisition.toCompletableFuture().cancel(false));
-    acquisition.whenComplete(
-        (held, failure) -> {
-          if (failure != null) {
-            result.completeExceptionally(failure);
-          } else if (result.isDone()) {
-            held.release();
-          } else {
-            begin(work, held).whenComplete((value, why) -> finish(held, value, why, result));
-          }
-        });
+    acquisition.whenComplete((held, failure) -> {
+      if (failure != null) {
+        result.completeExceptionally(failure);
+      } else if (result.isDone()) {
+        held.release();
+      } else {
+        begin(work, held).whenComplete((value, why) -> finish(held, value, why, result));
+      }
+    });
     return result;
   }
 
@@ -134,15 +133,14 @@ public class DistributedLock {
     Optional<LeaseState.Lost> loss =
         held.loss().filter(how -> how.reason() != LeaseState.Reason.RELEASED);
     held.release()
-        .whenComplete(
-            (released, ignored) -> {
-              if (failure != null) {
-                result.completeExceptionally(ClientException.unwrap(failure));
-              } else if (loss.isPresent()) {
-                result.completeExceptionally(new RecipeException.Lost(loss.get()));
-              } else {
-                result.complete(value);
-              }
-            });
+        .whenComplete((released, ignored) -> {
+          if (failure != null) {
+            result.completeExceptionally(ClientException.unwrap(failure));
+          } else if (loss.isPresent()) {
+            result.completeExceptionally(new RecipeException.Lost(loss.get()));
+          } else {
+            result.complete(value);
+          }
+        });
   }
 }

@@ -27,18 +27,17 @@ final class RecipeFuture<T> extends ClientFuture<T> {
    */
   static <A, T> RecipeFuture<T> of(CompletionStage<A> call, Function<A, T> mapper) {
     RecipeFuture<T> future = new RecipeFuture<>(() -> call.toCompletableFuture().cancel(false));
-    call.whenComplete(
-        (response, failure) -> {
-          if (failure != null) {
-            future.completeExceptionally(ClientException.unwrap(failure));
-            return;
-          }
-          try {
-            future.complete(mapper.apply(response));
-          } catch (RuntimeException e) {
-            future.completeExceptionally(e);
-          }
-        });
+    call.whenComplete((response, failure) -> {
+      if (failure != null) {
+        future.completeExceptionally(ClientException.unwrap(failure));
+        return;
+      }
+      try {
+        future.complete(mapper.apply(response));
+      } catch (RuntimeException e) {
+        future.completeExceptionally(e);
+      }
+    });
     return future;
   }
 

@@ -99,12 +99,11 @@ public final class Registration implements AutoCloseable {
   public CompletionStage<Void> update(Bytes value) {
     Objects.requireNonNull(value, "value");
     wanted.updateAndGet(last -> new Value(last.number() + 1, value));
-    loop.execute(
-        () -> {
-          if (writer != null) {
-            writer.refresh();
-          }
-        });
+    loop.execute(() -> {
+      if (writer != null) {
+        writer.refresh();
+      }
+    });
     return awaitRegistered();
   }
 
@@ -220,14 +219,13 @@ public final class Registration implements AutoCloseable {
       change =
           ChangeWatch.await(client, Watch.of(key).at(since + 1), each -> each.kv().lease() == 0);
       var unused =
-          change.whenComplete(
-              (done, failure) -> {
-                if (failure != null) {
-                  claimed.completeExceptionally(failure);
-                } else {
-                  loop.execute(this::create);
-                }
-              });
+          change.whenComplete((done, failure) -> {
+            if (failure != null) {
+              claimed.completeExceptionally(failure);
+            } else {
+              loop.execute(this::create);
+            }
+          });
     }
 
     /** Sees each later state of the key, on the thread of the watch. */
@@ -235,11 +233,10 @@ public final class Registration implements AutoCloseable {
       if (kv.lease() != lease.id()) {
         return false;
       }
-      loop.execute(
-          () -> {
-            revision = Math.max(revision, kv.modRevision());
-            refresh();
-          });
+      loop.execute(() -> {
+        revision = Math.max(revision, kv.modRevision());
+        refresh();
+      });
       return true;
     }
 

@@ -153,17 +153,16 @@ public final class Stm {
         result.completeExceptionally(e);
         return;
       }
-      computed.whenComplete(
-          (value, failure) -> {
-            view.seal();
-            if (failure == null) {
-              commit(number, view, value);
-            } else if (view.isCompacted()) {
-              conflict(number, new StmAttempt(client, isolation));
-            } else {
-              result.completeExceptionally(ClientException.unwrap(failure));
-            }
-          });
+      computed.whenComplete((value, failure) -> {
+        view.seal();
+        if (failure == null) {
+          commit(number, view, value);
+        } else if (view.isCompacted()) {
+          conflict(number, new StmAttempt(client, isolation));
+        } else {
+          result.completeExceptionally(ClientException.unwrap(failure));
+        }
+      });
     }
 
     private void commit(int number, StmAttempt view, T value) {
@@ -176,16 +175,15 @@ public final class Stm {
       }
       client
           .txn(view.toTxn())
-          .whenComplete(
-              (response, failure) -> {
-                if (failure != null) {
-                  result.completeExceptionally(failure);
-                } else if (response.succeeded()) {
-                  result.complete(new Done<>(value, response.revision(), number));
-                } else {
-                  conflict(number, after(view, response));
-                }
-              });
+          .whenComplete((response, failure) -> {
+            if (failure != null) {
+              result.completeExceptionally(failure);
+            } else if (response.succeeded()) {
+              result.complete(new Done<>(value, response.revision(), number));
+            } else {
+              conflict(number, after(view, response));
+            }
+          });
     }
 
     private StmAttempt after(StmAttempt view, TxnResult response) {

@@ -149,12 +149,11 @@ final class StmAttempt implements Stm.View {
   /** The keys that were read. A read that has not completed cannot have influenced the function. */
   private Map<Bytes, Optional<KeyValue>> readSet() {
     Map<Bytes, Optional<KeyValue>> keys = new TreeMap<>();
-    reads.forEach(
-        (key, read) -> {
-          if (isSuccessful(read)) {
-            keys.put(key, read.join());
-          }
-        });
+    reads.forEach((key, read) -> {
+      if (isSuccessful(read)) {
+        keys.put(key, read.join());
+      }
+    });
     return keys;
   }
 
@@ -167,11 +166,10 @@ final class StmAttempt implements Stm.View {
     reread = List.copyOf(keys.keySet());
     List<Compare> compares = new ArrayList<>();
     List<Op> again = new ArrayList<>();
-    keys.forEach(
-        (key, kv) -> {
-          compares.add(Compare.unchanged(key, kv.map(KeyValue::modRevision).orElse(0L)));
-          again.add(Range.of(key));
-        });
+    keys.forEach((key, kv) -> {
+      compares.add(Compare.unchanged(key, kv.map(KeyValue::modRevision).orElse(0L)));
+      again.add(Range.of(key));
+    });
     long at = revision();
     if (isolation == Isolation.SERIALIZABLE_SNAPSHOT && at > 0) {
       for (Bytes key : writes.keySet()) {

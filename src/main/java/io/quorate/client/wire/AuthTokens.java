@@ -85,20 +85,19 @@ final class AuthTokens {
     var unused =
         channel
             .call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken)
-            .whenComplete(
-                (issued, failure) -> {
-                  if (failure == null || isNotNeeded(failure)) {
-                    String next = failure == null ? issued : NONE;
-                    token = next;
-                    started.complete(next);
-                    channel.balancer().onLogin();
-                  } else {
-                    if (failure instanceof ClientException.Refused) {
-                      token = null;
-                    }
-                    started.completeExceptionally(failure);
-                  }
-                });
+            .whenComplete((issued, failure) -> {
+              if (failure == null || isNotNeeded(failure)) {
+                String next = failure == null ? issued : NONE;
+                token = next;
+                started.complete(next);
+                channel.balancer().onLogin();
+              } else {
+                if (failure instanceof ClientException.Refused) {
+                  token = null;
+                }
+                started.completeExceptionally(failure);
+              }
+            });
     return started;
   }
 

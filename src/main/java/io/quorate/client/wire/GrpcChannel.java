@@ -158,18 +158,17 @@ public final class GrpcChannel implements AutoCloseable {
     }
     tokens
         .renew(null)
-        .whenComplete(
-            (token, failure) -> {
-              if (failure == null) {
-                balancer.enqueue(stream);
-              } else {
-                Code code =
-                    failure instanceof ClientException.Refused refused
-                        ? refused.code()
-                        : Code.UNAVAILABLE;
-                balancer.execute(() -> stream.reject(code, "" + failure.getMessage()));
-              }
-            });
+        .whenComplete((token, failure) -> {
+          if (failure == null) {
+            balancer.enqueue(stream);
+          } else {
+            Code code =
+                failure instanceof ClientException.Refused refused
+                    ? refused.code()
+                    : Code.UNAVAILABLE;
+            balancer.execute(() -> stream.reject(code, "" + failure.getMessage()));
+          }
+        });
   }
 
   /**
@@ -326,11 +325,10 @@ public final class GrpcChannel implements AutoCloseable {
     states().update(ConnectionState.Status.CLOSED, "the client is closed");
     deadlines.close();
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    balancer.execute(
-        () -> {
-          balancer.close();
-          ended.complete(null);
-        });
+    balancer.execute(() -> {
+      balancer.close();
+      ended.complete(null);
+    });
     try {
       if (!IoThreads.isIoThread(Thread.currentThread())) {
         ended.get(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);

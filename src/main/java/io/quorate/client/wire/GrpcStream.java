@@ -100,12 +100,11 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
 
     @Override
     void onEnd(Code code, String text, boolean isUnprocessed) {
-      balancer.execute(
-          () -> {
-            subchannel.removeStream(GrpcStream.this);
-            receiver.onEnd(
-                GrpcStream.this, code, code == Code.OK ? "the member ended the stream" : text);
-          });
+      balancer.execute(() -> {
+        subchannel.removeStream(GrpcStream.this);
+        receiver.onEnd(
+            GrpcStream.this, code, code == Code.OK ? "the member ended the stream" : text);
+      });
     }
   }
 
@@ -195,15 +194,14 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
   public void cancelIfStalled(String why) {
     OpenExchange current = exchange;
     if (current != null) {
-      current.connection.execute(
-          () -> {
-            if (!current.isOver()
-                && !current.hasReceivedSince(balancer.nanoTime() - DELIVERING_NANOS)
-                && (balancer.hasAlternativeTo(current.subchannel) || current.isOvertaken())) {
-              suspect(why);
-              cancel(why);
-            }
-          });
+      current.connection.execute(() -> {
+        if (!current.isOver()
+            && !current.hasReceivedSince(balancer.nanoTime() - DELIVERING_NANOS)
+            && (balancer.hasAlternativeTo(current.subchannel) || current.isOvertaken())) {
+          suspect(why);
+          cancel(why);
+        }
+      });
     }
   }
 
@@ -214,13 +212,11 @@ public final class GrpcStream<Q extends MessageLite, A extends MessageLite>
   void cancelUnlessTransferring(long nanos, String why) {
     OpenExchange current = exchange;
     if (current != null) {
-      current.connection.execute(
-          () -> {
-            if (!current.hasReceivedSince(nanos)
-                || (isWatch() && !current.deframer().hasPartial())) {
-              cancel(why);
-            }
-          });
+      current.connection.execute(() -> {
+        if (!current.hasReceivedSince(nanos) || (isWatch() && !current.deframer().hasPartial())) {
+          cancel(why);
+        }
+      });
     }
   }
 

@@ -236,13 +236,12 @@ final class Http2ClientConnection {
     http2
         .encoder()
         .writeHeaders(ctx, id, headers.of(exchange.method(), authToken), 0, false, ctx.newPromise())
-        .addListener(
-            written -> {
-              if (!written.isSuccess() && exchanges.get(id) == exchange) {
-                String why = String.valueOf(written.cause().getMessage());
-                endExchange(id, Code.UNAVAILABLE, "the request could not be sent: " + why, false);
-              }
-            });
+        .addListener(written -> {
+          if (!written.isSuccess() && exchanges.get(id) == exchange) {
+            String why = String.valueOf(written.cause().getMessage());
+            endExchange(id, Code.UNAVAILABLE, "the request could not be sent: " + why, false);
+          }
+        });
     exchange.started(id, authToken);
     if (request != null) {
       write(exchange, request, true);

@@ -251,22 +251,21 @@ final class LoadBalancer {
 
   /** Starts {@code call} on a subchannel, as soon as one can serve it. */
   void enqueue(PendingCall call) {
-    execute(
-        () -> {
-          if (isClosed) {
-            call.reject(Code.CANCELLED, "the client is closed");
-          } else if (refusal != null) {
-            call.reject(Code.FAILED_PRECONDITION, refusal);
-          } else if (tryStart(call)) {
-            return;
-          } else if (hasRoom(queueOf(call))) {
-            queueOf(call).add(call);
-          } else {
-            call.reject(
-                Code.UNAVAILABLE,
-                PENDING_CALLS_MAX + " calls are already waiting; " + describeFailures());
-          }
-        });
+    execute(() -> {
+      if (isClosed) {
+        call.reject(Code.CANCELLED, "the client is closed");
+      } else if (refusal != null) {
+        call.reject(Code.FAILED_PRECONDITION, refusal);
+      } else if (tryStart(call)) {
+        return;
+      } else if (hasRoom(queueOf(call))) {
+        queueOf(call).add(call);
+      } else {
+        call.reject(
+            Code.UNAVAILABLE,
+            PENDING_CALLS_MAX + " calls are already waiting; " + describeFailures());
+      }
+    });
   }
 
   private Queue<PendingCall> queueOf(PendingCall call) {
@@ -285,12 +284,11 @@ final class LoadBalancer {
 
   /** Ends {@code call} if it is still queued. */
   void remove(PendingCall call, String why) {
-    execute(
-        () -> {
-          if (queueOf(call).remove(call)) {
-            call.reject(Code.CANCELLED, why);
-          }
-        });
+    execute(() -> {
+      if (queueOf(call).remove(call)) {
+        call.reject(Code.CANCELLED, why);
+      }
+    });
   }
 
   /** Why each endpoint is not ready, for error messages; as of the last change. Thread-safe. */
@@ -417,9 +415,8 @@ final class LoadBalancer {
 
   private String describe() {
     List<String> all = new ArrayList<>();
-    subchannels.forEach(
-        (endpoint, subchannel) ->
-            all.add(endpoint + ": " + subchannel.eligibility().lastFailure()));
+    subchannels.forEach((endpoint, subchannel) ->
+        all.add(endpoint + ": " + subchannel.eligibility().lastFailure()));
     return String.join("; ", all);
   }
 

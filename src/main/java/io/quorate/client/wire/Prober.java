@@ -265,13 +265,12 @@ final class Prober {
 
   /** Reports the result of a probe unless a later one was sent or scheduled. Thread-safe. */
   private void ifLatest(int number, Runnable report) {
-    balancer.execute(
-        () -> {
-          if (isCurrent() && lastProbe == number) {
-            answeredProbe = number;
-            report.run();
-          }
-        });
+    balancer.execute(() -> {
+      if (isCurrent() && lastProbe == number) {
+        answeredProbe = number;
+        report.run();
+      }
+    });
   }
 
   /**
@@ -282,17 +281,16 @@ final class Prober {
     boolean mayBeBusy =
         subchannel.is(State.READY)
             || (eligibility.isMember() && !balancer.hasAlternativeTo(subchannel));
-    http.execute(
-        () -> {
-          if (probe.isOver()) {
-            return;
-          }
-          if (mayBeBusy && !http.isSilentFor(PROBE_NANOS_MAX)) {
-            balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
-          } else {
-            http.cancel(probe, "it did not respond to a probe in time");
-          }
-        });
+    http.execute(() -> {
+      if (probe.isOver()) {
+        return;
+      }
+      if (mayBeBusy && !http.isSilentFor(PROBE_NANOS_MAX)) {
+        balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
+      } else {
+        http.cancel(probe, "it did not respond to a probe in time");
+      }
+    });
   }
 
   private void onProbeFailed(Code code, String text) {

@@ -84,13 +84,12 @@ final class Reconnector implements Http2ClientConnection.Listener {
         KEEPALIVE_CHECK_MILLIS,
         () -> {
           if (watched == connection) {
-            watched.execute(
-                () -> {
-                  if (watched.pingIfSilent(KEEPALIVE_NANOS)) {
-                    balancer.schedule(
-                        PING_MILLIS_MAX, () -> watched.execute(() -> enforceTimeout(watched)));
-                  }
-                });
+            watched.execute(() -> {
+              if (watched.pingIfSilent(KEEPALIVE_NANOS)) {
+                balancer.schedule(
+                    PING_MILLIS_MAX, () -> watched.execute(() -> enforceTimeout(watched)));
+              }
+            });
             scheduleKeepalive(watched);
           }
         });
@@ -112,13 +111,12 @@ final class Reconnector implements Http2ClientConnection.Listener {
 
   @Override
   public void onReady(Http2ClientConnection from) {
-    balancer.execute(
-        () -> {
-          if (from == connection && subchannel.is(State.CONNECTING)) {
-            subchannel.onConnected(from);
-            scheduleKeepalive(from);
-          }
-        });
+    balancer.execute(() -> {
+      if (from == connection && subchannel.is(State.CONNECTING)) {
+        subchannel.onConnected(from);
+        scheduleKeepalive(from);
+      }
+    });
   }
 
   /**
@@ -139,14 +137,13 @@ final class Reconnector implements Http2ClientConnection.Listener {
 
   /** The next call needs a new connection, even if exchanges are still in flight on this one. */
   private void onLost(Http2ClientConnection from, String why) {
-    balancer.execute(
-        () -> {
-          if (from == connection) {
-            connection = null;
-            subchannel.onDisconnected(why, isColdStart());
-            redial();
-          }
-        });
+    balancer.execute(() -> {
+      if (from == connection) {
+        connection = null;
+        subchannel.onDisconnected(why, isColdStart());
+        redial();
+      }
+    });
   }
 
   /** A cold JVM may be too slow for its first dial. */

@@ -154,12 +154,11 @@ final class Subchannel {
    * Thread-safe.
    */
   void probe() {
-    balancer.execute(
-        () -> {
-          if (prober != null && is(State.READY) && streams.size() < streamsMax()) {
-            prober.probeUnlessPending();
-          }
-        });
+    balancer.execute(() -> {
+      if (prober != null && is(State.READY) && streams.size() < streamsMax()) {
+        prober.probeUnlessPending();
+      }
+    });
   }
 
   /** Checks the revision of the member again. Thread-safe. */
@@ -226,12 +225,11 @@ final class Subchannel {
     long millis = balancer.watchSilenceMillis();
     if (prober != null && balancer.hasAlternativeTo(this)) {
       Http2ClientConnection http = prober.http();
-      http.execute(
-          () -> {
-            if (http.isSilentFor(TimeUnit.MILLISECONDS.toNanos(millis))) {
-              probe();
-            }
-          });
+      http.execute(() -> {
+        if (http.isSilentFor(TimeUnit.MILLISECONDS.toNanos(millis))) {
+          probe();
+        }
+      });
     }
     balancer.schedule(millis, this::guardWatches);
   }
@@ -251,12 +249,11 @@ final class Subchannel {
     if (canMove || eligibility.failedProbes() >= FAILED_PROBES_MAX) {
       List<GrpcStream<?, ?>> all = List.copyOf(streams);
       long since = balancer.nanoTime() - Prober.PROBE_NANOS_MAX;
-      http.execute(
-          () -> {
-            if (canMove || http.isSilentFor(http.uploadNanos())) {
-              all.forEach(stream -> stream.cancelUnlessTransferring(since, why));
-            }
-          });
+      http.execute(() -> {
+        if (canMove || http.isSilentFor(http.uploadNanos())) {
+          all.forEach(stream -> stream.cancelUnlessTransferring(since, why));
+        }
+      });
     }
   }
 

@@ -210,14 +210,13 @@ public final class LeaseManager {
     if (!lessor.isPrimary()) {
       forwardToLeader(renew);
     } else if (!confirmed && !port.leadsAlone()) {
-      port.confirmLeadership(
-          leads -> {
-            if (leads) {
-              renew(renew, true, upToDate);
-            } else {
-              forwardToLeader(renew);
-            }
-          });
+      port.confirmLeadership(leads -> {
+        if (leads) {
+          renew(renew, true, upToDate);
+        } else {
+          forwardToLeader(renew);
+        }
+      });
     } else if (!upToDate && port.mayBeRevoked(renew.id())) {
       // Another member may have acknowledged that already.
       port.awaitApplied(failure -> onApplied(renew, confirmed, failure));

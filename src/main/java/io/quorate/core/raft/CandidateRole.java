@@ -21,10 +21,9 @@ final class CandidateRole extends CampaignRole {
    */
   void start() {
     LogPosition log = core.log().position();
-    core.sendToVoters(
-        to ->
-            core.outbox()
-                .sendAfterPersist(new Message.Vote(core.id(), to, core.term(), log, transfer)));
+    core.sendToVoters(to ->
+        core.outbox()
+            .sendAfterPersist(new Message.Vote(core.id(), to, core.term(), log, transfer)));
   }
 
   /** Its own vote counts once it is durable. */

@@ -127,11 +127,10 @@ final class AuthTable {
         countedBytes += countedBytes(row) - (old == null ? 0 : countedBytes(encode.apply(old)));
       }
     }
-    known.forEach(
-        (deleted, old) -> {
-          put(store, prefix, deleted, null);
-          countedBytes -= countedBytes(encode.apply(old));
-        });
+    known.forEach((deleted, old) -> {
+      put(store, prefix, deleted, null);
+      countedBytes -= countedBytes(encode.apply(old));
+    });
   }
 
   private static void put(KvStore store, Bytes prefix, String name, @Nullable Bytes row) {

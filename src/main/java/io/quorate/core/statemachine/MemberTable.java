@@ -157,12 +157,11 @@ final class MemberTable {
     HashSet<String> taken = new HashSet<>();
     members
         .values()
-        .forEach(
-            member -> {
-              if (member.id() != requested.id() && !removes(whole, member.id())) {
-                taken.addAll(member.peerUrls());
-              }
-            });
+        .forEach(member -> {
+          if (member.id() != requested.id() && !removes(whole, member.id())) {
+            taken.addAll(member.peerUrls());
+          }
+        });
     if (requested.peerUrls().stream().anyMatch(taken::contains)) {
       throw EtcdError.PEER_URL_EXIST.exception();
     }

@@ -63,11 +63,10 @@ public final class FairShares {
   /** Smallest first. {@code end} is the length of a key's prefix, or above that of the key. */
   private List<Child> children(List<Item> items, Function<Bytes, Integer> end) {
     return Evictions.group(items, Item::key, end).stream()
-        .map(
-            group -> {
-              Bytes key = group.get(0).key();
-              return new Child(range(key, end.apply(key)), group, sample.bytes(group));
-            })
+        .map(group -> {
+          Bytes key = group.get(0).key();
+          return new Child(range(key, end.apply(key)), group, sample.bytes(group));
+        })
         .sorted(Comparator.comparingDouble(Child::bytes))
         .toList();
   }

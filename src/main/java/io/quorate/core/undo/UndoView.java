@@ -91,14 +91,13 @@ public final class UndoView {
       segment
           .span()
           .evicted()
-          .forEach(
-              (prefix, last) -> {
-                long until = Math.min(last.revision(), compacted);
-                long deletion = last.deletion() > revision ? Math.min(last.deletion(), until) : 0;
-                if (revision < until && overlaps(prefix, keys)) {
-                  found.add(prefix, new Evictions.Last(until, deletion));
-                }
-              });
+          .forEach((prefix, last) -> {
+            long until = Math.min(last.revision(), compacted);
+            long deletion = last.deletion() > revision ? Math.min(last.deletion(), until) : 0;
+            if (revision < until && overlaps(prefix, keys)) {
+              found.add(prefix, new Evictions.Last(until, deletion));
+            }
+          });
     }
     return found.byPrefix();
   }

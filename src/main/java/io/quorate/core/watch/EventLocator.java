@@ -49,12 +49,11 @@ final class EventLocator implements HistoryRead.Execution {
       return Optional.empty();
     }
     Map<KeyRange, EventSpan> spans = new LinkedHashMap<>();
-    subs.forEach(
-        (range, found) -> {
-          if (found[0] >= 0) {
-            spans.put(range, new EventSpan(next.main(), found[0], found[1]));
-          }
-        });
+    subs.forEach((range, found) -> {
+      if (found[0] >= 0) {
+        spans.put(range, new EventSpan(next.main(), found[0], found[1]));
+      }
+    });
     return Optional.of(new HistorySlice.Located(spans));
   }
 }

@@ -109,9 +109,8 @@ record ClusterLayout(List<MemberPorts> members) {
     Files.writeString(
         folder.resolve(FILE),
         members.stream()
-            .map(
-                member ->
-                    member.name() + " " + member.clientPort() + " " + member.peerPort() + "\n")
+            .map(member ->
+                member.name() + " " + member.clientPort() + " " + member.peerPort() + "\n")
             .collect(Collectors.joining()));
   }
 

@@ -157,18 +157,17 @@ public final class EmbeddedCluster implements RunningCluster {
   private static void startAll(List<PreparedMember> prepared) throws StartException {
     List<CompletableFuture<Optional<StartException>>> starts =
         prepared.stream()
-            .map(
-                each ->
-                    Daemons.call(
-                        "quorate-start-" + each.member().name(),
-                        () -> {
-                          try {
-                            each.member().start(each.config(), each.dataDir());
-                            return Optional.<StartException>empty();
-                          } catch (StartException e) {
-                            return Optional.of(e);
-                          }
-                        }))
+            .map(each ->
+                Daemons.call(
+                    "quorate-start-" + each.member().name(),
+                    () -> {
+                      try {
+                        each.member().start(each.config(), each.dataDir());
+                        return Optional.<StartException>empty();
+                      } catch (StartException e) {
+                        return Optional.of(e);
+                      }
+                    }))
             .toList();
     List<StartException> refusals =
         starts.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList();
@@ -216,11 +215,10 @@ public final class EmbeddedCluster implements RunningCluster {
     CompletableFuture<Void> whole = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     for (CompletableFuture<Void> one : all) {
       var unused =
-          one.exceptionally(
-              failure -> {
-                whole.completeExceptionally(failure);
-                return null;
-              });
+          one.exceptionally(failure -> {
+            whole.completeExceptionally(failure);
+            return null;
+          });
     }
     return whole;
   }

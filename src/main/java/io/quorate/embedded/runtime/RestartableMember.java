@@ -120,11 +120,10 @@ final class RestartableMember implements RunningCluster.Member {
       running.ready().thenAccept(answering::complete);
       running
           .failed()
-          .thenAccept(
-              cause ->
-                  answering.completeExceptionally(
-                      new QuorateException(
-                          "member " + name + " has stopped: " + cause.getMessage(), cause)));
+          .thenAccept(cause ->
+              answering.completeExceptionally(
+                  new QuorateException(
+                      "member " + name + " has stopped: " + cause.getMessage(), cause)));
     }
     return answering;
   }

@@ -25,10 +25,9 @@ public final class Contexts {
   /** JUnit refuses a parameter that two extensions support, such as {@code @Autowired Client}. */
   public static boolean isResolvedBySpring(ParameterContext parameter, ExtensionContext context) {
     return outwards(context)
-        .flatMap(
-            each ->
-                AnnotationSupport.findRepeatableAnnotations(each.getElement(), ExtendWith.class)
-                    .stream())
+        .flatMap(each ->
+            AnnotationSupport.findRepeatableAnnotations(each.getElement(), ExtendWith.class)
+                .stream())
         .flatMap(extensions -> Arrays.stream(extensions.value()))
         .filter(type -> type.getName().equals(SPRING_EXTENSION))
         .limit(1)

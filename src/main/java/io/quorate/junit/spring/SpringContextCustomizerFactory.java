@@ -26,11 +26,10 @@ final class SpringContextCustomizerFactory implements ContextCustomizerFactory {
       Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
     return ClusterHandle.of(testClass)
         .map(Customizer::new)
-        .orElseGet(
-            () ->
-                TestContextAnnotationUtils.hasAnnotation(testClass, ProvidesCluster.class)
-                    ? new Customizer(new ClusterHandle())
-                    : null);
+        .orElseGet(() ->
+            TestContextAnnotationUtils.hasAnnotation(testClass, ProvidesCluster.class)
+                ? new Customizer(new ClusterHandle())
+                : null);
   }
 
   /** It is part of the key in Spring's cache, so a context is never reused with another cluster. */

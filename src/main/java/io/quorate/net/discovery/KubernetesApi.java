@@ -52,12 +52,11 @@ final class KubernetesApi {
       return openClient()
           .sendAsync(addressed(group, resource, request), BodyHandlers.ofString())
           .orTimeout(2 * timeout.toMillis(), TimeUnit.MILLISECONDS)
-          .exceptionally(
-              failure -> {
-                discardClient();
-                throw new CompletionException(
-                    failed(LogSanitizer.sanitize(String.valueOf(Failures.unwrap(failure)))));
-              });
+          .exceptionally(failure -> {
+            discardClient();
+            throw new CompletionException(
+                failed(LogSanitizer.sanitize(String.valueOf(Failures.unwrap(failure)))));
+          });
     } catch (DiscoveryException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -55,19 +55,17 @@ public final class StatefulSetApi {
    */
   public CompletionStage<PodOrdinals> ordinals() {
     return ask("")
-        .thenCompose(
-            response ->
-                response.statusCode() == FORBIDDEN
-                    ? ask(SCALE)
-                    : CompletableFuture.completedFuture(response))
-        .thenApply(
-            response -> {
-              try {
-                return ordinals(response);
-              } catch (DiscoveryException e) {
-                throw new CompletionException(e);
-              }
-            });
+        .thenCompose(response ->
+            response.statusCode() == FORBIDDEN
+                ? ask(SCALE)
+                : CompletableFuture.completedFuture(response))
+        .thenApply(response -> {
+          try {
+            return ordinals(response);
+          } catch (DiscoveryException e) {
+            throw new CompletionException(e);
+          }
+        });
   }
 
   private CompletableFuture<HttpResponse<String>> ask(String subresource) {

@@ -134,12 +134,11 @@ public final class GrpcServer {
         system.scheduler().scheduleOnce(grace, () -> shared.pending().stop(), system.dispatcher());
     return server
         .stop(grace)
-        .handle(
-            (done, error) -> {
-              stopPending.cancel();
-              shared.stopStreams();
-              shared.pending().stop();
-              return null;
-            });
+        .handle((done, error) -> {
+          stopPending.cancel();
+          shared.stopStreams();
+          shared.pending().stop();
+          return null;
+        });
   }
 }

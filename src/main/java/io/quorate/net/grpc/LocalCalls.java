@@ -73,16 +73,15 @@ public final class LocalCalls {
     } catch (Exception e) {
       message.completeExceptionally(GrpcResponses.statusOf(e, true));
     }
-    return message.thenApply(
-        encoded -> {
-          // What follows, such as waiting for a lock, is no part of this inner call.
-          client.stages().enter(CallStages.Stage.PROCESSING);
-          try {
-            return response.parseFrom(encoded);
-          } catch (InvalidProtocolBufferException e) {
-            throw GrpcResponses.statusOf(e, true);
-          }
-        });
+    return message.thenApply(encoded -> {
+      // What follows, such as waiting for a lock, is no part of this inner call.
+      client.stages().enter(CallStages.Stage.PROCESSING);
+      try {
+        return response.parseFrom(encoded);
+      } catch (InvalidProtocolBufferException e) {
+        throw GrpcResponses.statusOf(e, true);
+      }
+    });
   }
 
   /**

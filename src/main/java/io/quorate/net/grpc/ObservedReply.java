@@ -112,11 +112,10 @@ public abstract class ObservedReply extends ForwardingReply {
     inParts = true;
     Sent sent = new Sent();
     return new Parts(
-        super.stream(
-            () -> {
-              end(sent.status, sent.first, sent.bytes);
-              onDrained.run();
-            }),
+        super.stream(() -> {
+          end(sent.status, sent.first, sent.bytes);
+          onDrained.run();
+        }),
         sent);
   }
 

@@ -496,12 +496,11 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
       // A window that stayed negative would reject even the empty frame that ends a request.
       Http2LocalFlowController flow = decoder().flowController();
       connection()
-          .forEachActiveStream(
-              stream -> {
-                int excess = flow.unconsumedBytes(stream) - flow.initialWindowSize(stream);
-                flow.incrementWindowSize(stream, Math.max(0, excess));
-                return true;
-              });
+          .forEachActiveStream(stream -> {
+            int excess = flow.unconsumedBytes(stream) - flow.initialWindowSize(stream);
+            flow.incrementWindowSize(stream, Math.max(0, excess));
+            return true;
+          });
     }
   }
 

@@ -387,12 +387,11 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
       unsentBytes += length;
       connectionMemory.addUnsentParts(1);
       writePart(part)
-          .addListener(
-              done -> {
-                unsentBytes -= length;
-                sent(length);
-                ready.add(this);
-              });
+          .addListener(done -> {
+            unsentBytes -= length;
+            sent(length);
+            ready.add(this);
+          });
     }
   }
 

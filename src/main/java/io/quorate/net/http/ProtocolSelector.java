@@ -77,11 +77,10 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   /** Counts each field as it is parsed, since a short one takes many times its length. */
   private HttpHeadersFactory counting(DefaultHttpHeadersFactory fields) {
     ConnectionMemory memory = context.memory();
-    return fields.withNameValidator(
-        name -> {
-          memory.parsedField();
-          fields.getNameValidator().validateName(name);
-        });
+    return fields.withNameValidator(name -> {
+      memory.parsedField();
+      fields.getNameValidator().validateName(name);
+    });
   }
 
   private void selectHttp1(ChannelPipeline pipeline) {

@@ -80,11 +80,10 @@ final class BulkTransfer {
   static Flow<ByteString, ByteString, NotUsed> receiver(
       long from, LinkListener listener, Duration keepAlive, PeerTraffic traffic) {
     return Flow.of(ByteString.class)
-        .map(
-            frame -> {
-              traffic.receivedBytes.add(frame.size());
-              return frame;
-            })
+        .map(frame -> {
+          traffic.receivedBytes.add(frame.size());
+          return frame;
+        })
         .filterNot(Frames::isKeepAlive)
         .prefixAndTail(1)
         .mapAsync(
@@ -111,11 +110,10 @@ final class BulkTransfer {
     } catch (RuntimeException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    return result.handle(
-        (bytes, error) ->
-            error == null
-                ? Frames.of(RESULT, checked(bytes))
-                : Frames.of(REFUSAL, Bytes.utf8(LogSanitizer.sanitize(PeerDialer.text(error)))));
+    return result.handle((bytes, error) ->
+        error == null
+            ? Frames.of(RESULT, checked(bytes))
+            : Frames.of(REFUSAL, Bytes.utf8(LogSanitizer.sanitize(PeerDialer.text(error)))));
   }
 
   private static Bytes content(ByteString frame, int type) {

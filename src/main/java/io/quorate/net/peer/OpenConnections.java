@@ -30,20 +30,18 @@ final class OpenConnections {
       Flow<ByteString, ByteString, NotUsed> flow,
       Runnable closer,
       BiConsumer<Done, @Nullable Throwable> onEnd) {
-    return flow.watchTermination(
-        (unused, ended) -> {
-          opened(closer);
-          ended.whenComplete(
-              (done, error) -> {
-                LinkageErrors.notice(error);
-                try {
-                  onEnd.accept(done, error);
-                } finally {
-                  ended(closer);
-                }
-              });
-          return NotUsed.getInstance();
-        });
+    return flow.watchTermination((unused, ended) -> {
+      opened(closer);
+      ended.whenComplete((done, error) -> {
+        LinkageErrors.notice(error);
+        try {
+          onEnd.accept(done, error);
+        } finally {
+          ended(closer);
+        }
+      });
+      return NotUsed.getInstance();
+    });
   }
 
   private void opened(Runnable closer) {

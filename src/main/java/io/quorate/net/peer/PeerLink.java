@@ -250,14 +250,13 @@ final class PeerLink {
     }
     attempt
         .ended()
-        .whenComplete(
-            (done, error) -> {
-              if (route instanceof PeerUrl url) {
-                dialer.logFailedDial(url, error);
-              }
-              onEnded(route, attempt, error);
-              events.dispatch();
-            });
+        .whenComplete((done, error) -> {
+          if (route instanceof PeerUrl url) {
+            dialer.logFailedDial(url, error);
+          }
+          onEnded(route, attempt, error);
+          events.dispatch();
+        });
   }
 
   private Route nextRoute() {

@@ -90,11 +90,10 @@ final class PeerRequestClient {
                         response, Reason.TIMED_OUT, "no response in " + timeout.toMillis() + " ms"),
                 system.dispatcher());
     CompletionStage<Bytes> stage = response;
-    stage.whenComplete(
-        (bytes, error) -> {
-          timer.cancel();
-          forget(target, id);
-        });
+    stage.whenComplete((bytes, error) -> {
+      timer.cancel();
+      forget(target, id);
+    });
     return stage;
   }
 

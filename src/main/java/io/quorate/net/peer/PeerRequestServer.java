@@ -34,12 +34,11 @@ final class PeerRequestServer {
       refuse(request.id(), "too many requests in flight");
     } else {
       answer(request)
-          .whenComplete(
-              (bytes, error) -> {
-                LinkageErrors.notice(error);
-                unanswered.decrementAndGet();
-                reply(request.id(), bytes, error);
-              });
+          .whenComplete((bytes, error) -> {
+            LinkageErrors.notice(error);
+            unanswered.decrementAndGet();
+            reply(request.id(), bytes, error);
+          });
     }
   }
 

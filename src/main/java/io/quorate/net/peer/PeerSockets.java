@@ -44,11 +44,10 @@ final class PeerSockets {
   Flow<ByteString, ByteString, NotUsed> dial(PeerUrl url, Duration timeout, Runnable onData) {
     Flow<ByteString, ByteString, NotUsed> bytes =
         Sockets.dial(system, url.address(), timeout)
-            .map(
-                data -> {
-                  onData.run();
-                  return data;
-                });
+            .map(data -> {
+              onData.run();
+              return data;
+            });
     return url.tls()
         ? bytes.join(tlsLayer(() -> tls.clientEngine(url.host(), url.port())).reversed())
         : bytes;
@@ -86,11 +85,10 @@ final class PeerSockets {
     }
     PeerAddressCheck address = tls.addressCheck().get();
     return plain.via(
-        Flow.lazyCompletionStageFlow(
-            () ->
-                handshake
-                    .thenCompose(session -> address.check(session, accepted.host()))
-                    .thenApply(passed -> Flow.of(ByteString.class))));
+        Flow.lazyCompletionStageFlow(() ->
+            handshake
+                .thenCompose(session -> address.check(session, accepted.host()))
+                .thenApply(passed -> Flow.of(ByteString.class))));
   }
 
   private static BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> tlsLayer(

@@ -32,11 +32,10 @@ final class PeerTraffic {
     /** Counts a snapshot until its result, which is returned unchanged. */
     <T> CompletionStage<T> track(CompletionStage<T> result) {
       inFlight.incrementAndGet();
-      result.whenComplete(
-          (done, failure) -> {
-            inFlight.decrementAndGet();
-            (failure == null ? arrived : failed).increment();
-          });
+      result.whenComplete((done, failure) -> {
+        inFlight.decrementAndGet();
+        (failure == null ? arrived : failed).increment();
+      });
       return duration.timing(result);
     }
   }

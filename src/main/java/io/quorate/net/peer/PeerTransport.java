@@ -272,13 +272,12 @@ public final class PeerTransport implements PeerNetwork {
         }
       }
     }
-    frames.forEach(
-        (member, batch) -> {
-          Peer peer = peers.get(member);
-          if (peer != null) {
-            peer.link().send(batch);
-          }
-        });
+    frames.forEach((member, batch) -> {
+      Peer peer = peers.get(member);
+      if (peer != null) {
+        peer.link().send(batch);
+      }
+    });
   }
 
   /** The frame for {@code message}; null if it cannot be sent, which is counted. */
@@ -364,23 +363,21 @@ public final class PeerTransport implements PeerNetwork {
             peer.link().routes(),
             preface(ConnectionType.BULK_TRANSFER, member),
             accepted -> BulkTransfer.sender(header, counted(chunks, peer), result, keepAlive))
-        .whenComplete(
-            (done, error) -> {
-              Throwable cause = PeerDialer.cause(error);
-              result.completeExceptionally(
-                  cause != null
-                      ? cause
-                      : new LinkException(LinkException.Reason.BROKEN, "closed without a result"));
-            });
+        .whenComplete((done, error) -> {
+          Throwable cause = PeerDialer.cause(error);
+          result.completeExceptionally(
+              cause != null
+                  ? cause
+                  : new LinkException(LinkException.Reason.BROKEN, "closed without a result"));
+        });
     return peer.traffic().sending.track(result);
   }
 
   private static Source<Bytes, ?> counted(Source<Bytes, ?> chunks, Peer peer) {
-    return chunks.map(
-        chunk -> {
-          peer.traffic().sentBytes.add(chunk.size());
-          return chunk;
-        });
+    return chunks.map(chunk -> {
+      peer.traffic().sentBytes.add(chunk.size());
+      return chunk;
+    });
   }
 
   @Override

@@ -119,12 +119,11 @@ public final class PeerAddressCheck {
     return lookup(new LookupKey(address, names.hosts()))
         .thenAccept(match -> remember(match.name()))
         .orTimeout(waitMax.toMillis(), TimeUnit.MILLISECONDS)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = failure.getCause();
-              String why = cause == null ? "DNS lookup timed out" : cause.getMessage();
-              return CompletableFuture.failedFuture(mismatch(names, String.valueOf(why)));
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = failure.getCause();
+          String why = cause == null ? "DNS lookup timed out" : cause.getMessage();
+          return CompletableFuture.failedFuture(mismatch(names, String.valueOf(why)));
+        });
   }
 
   private synchronized CompletableFuture<Match> lookup(LookupKey question) {
@@ -136,14 +135,13 @@ public final class PeerAddressCheck {
     }
     CompletableFuture<Match> result = new CompletableFuture<>();
     try {
-      threads.execute(
-          () -> {
-            try {
-              result.complete(new Match(matchingName(question), System.nanoTime()));
-            } catch (IOException | RuntimeException e) {
-              result.completeExceptionally(e);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          result.complete(new Match(matchingName(question), System.nanoTime()));
+        } catch (IOException | RuntimeException e) {
+          result.completeExceptionally(e);
+        }
+      });
       lookups.put(question, result);
     } catch (RejectedExecutionException e) {
       result.completeExceptionally(new IOException("too many lookups are waiting"));

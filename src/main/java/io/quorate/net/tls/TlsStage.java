@@ -215,11 +215,10 @@ public final class TlsStage
       setHandler(cipherIn, new CipherInHandler());
       setHandler(plainOut, new PlainOutHandler());
       cancelTimer(HANDSHAKE);
-      runAside(
-          () -> {
-            engine = engines.get();
-            engine.beginHandshake();
-          });
+      runAside(() -> {
+        engine = engines.get();
+        engine.beginHandshake();
+      });
     }
 
     /** Runs {@code work} on another thread, which has the engine to itself meanwhile. */
@@ -338,13 +337,12 @@ public final class TlsStage
         throw new SSLException(
             "TLS renegotiation is not supported"); // a handshake costs more than a request
       }
-      runAside(
-          () -> {
-            Runnable task = engine.getDelegatedTask();
-            if (task != null) {
-              task.run();
-            }
-          });
+      runAside(() -> {
+        Runnable task = engine.getDelegatedTask();
+        if (task != null) {
+          task.run();
+        }
+      });
       return false;
     }
 

@@ -26,11 +26,10 @@ public final class KeyRenewal {
     return LIMIT
             .matcher(limits)
             .results()
-            .mapToLong(
-                limit -> {
-                  double number = Double.parseDouble(limit.group(2));
-                  return (long) (limit.group(1) == null ? number : Math.pow(2, number));
-                })
+            .mapToLong(limit -> {
+              double number = Double.parseDouble(limit.group(2));
+              return (long) (limit.group(1) == null ? number : Math.pow(2, number));
+            })
             .min()
             .orElse(Long.MAX_VALUE)
         / 2;

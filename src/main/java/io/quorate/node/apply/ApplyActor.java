@@ -219,9 +219,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** The behavior of an actor whose state machine {@code restore} reads from the store. */
   public static Behavior<Command> create(
       Supplier<StateMachine> restore, Dependencies dependencies) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new ApplyActor(context, timers, restore, dependencies)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new ApplyActor(context, timers, restore, dependencies)));
   }
 
   @Override

@@ -130,11 +130,10 @@ final class IdentityFile {
     Map<String, String> lines = new TreeMap<>();
     text.lines()
         .filter(line -> line.contains("="))
-        .forEach(
-            line -> {
-              int equals = line.indexOf('=');
-              lines.put(line.substring(0, equals), line.substring(equals + 1));
-            });
+        .forEach(line -> {
+          int equals = line.indexOf('=');
+          lines.put(line.substring(0, equals), line.substring(equals + 1));
+        });
     return lines;
   }
 

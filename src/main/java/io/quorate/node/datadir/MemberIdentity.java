@@ -58,12 +58,11 @@ public record MemberIdentity(long clusterId, long memberId, String name) {
   public static List<InitialMember> initialMembers(
       Map<String, List<EtcdUrl>> cluster, String token) {
     List<InitialMember> initial = new ArrayList<>();
-    cluster.forEach(
-        (name, urls) -> {
-          List<String> texts = EtcdUrl.texts(urls);
-          long id = MemberIds.member(texts, token, OptionalLong.empty());
-          initial.add(new InitialMember(id, name, texts));
-        });
+    cluster.forEach((name, urls) -> {
+      List<String> texts = EtcdUrl.texts(urls);
+      long id = MemberIds.member(texts, token, OptionalLong.empty());
+      initial.add(new InitialMember(id, name, texts));
+    });
     initial.sort(InitialMember.BY_ID);
     return List.copyOf(initial);
   }

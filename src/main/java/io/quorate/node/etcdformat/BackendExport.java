@@ -207,12 +207,11 @@ public final class BackendExport implements AutoCloseable {
     }
 
     private void add(String bucket, Step rows) {
-      steps.add(
-          () -> {
-            out.begin(bucket);
-            nextTableKey = Bytes.EMPTY;
-            return false;
-          });
+      steps.add(() -> {
+        out.begin(bucket);
+        nextTableKey = Bytes.EMPTY;
+        return false;
+      });
       steps.add(rows);
     }
 

@@ -243,15 +243,14 @@ final class BackendImport {
 
   /** Attaches each key to the lease of its newest revision, if that lease exists. */
   private void attachKeys(Set<Long> leases) throws IOException {
-    store.forEachKey(
-        keys -> {
-          ImportedState state = new ImportedState();
-          keys.stream()
-              .filter(kv -> leases.contains(kv.lease()))
-              .forEach(kv -> state.attach(kv.lease(), kv.key()));
-          reached(copiedBytes + keys.size());
-          store.add(state.toMemtable());
-        });
+    store.forEachKey(keys -> {
+      ImportedState state = new ImportedState();
+      keys.stream()
+          .filter(kv -> leases.contains(kv.lease()))
+          .forEach(kv -> state.attach(kv.lease(), kv.key()));
+      reached(copiedBytes + keys.size());
+      store.add(state.toMemtable());
+    });
   }
 
   private void copyAlarmsAndUsers() throws IOException {

@@ -150,11 +150,10 @@ public final class EtcdMember implements AutoCloseable {
         members.stream()
             .filter(member -> member.id() == log.member())
             .findAny()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "this member was removed from the cluster, or has not joined it yet: move"
-                            + " its data directory away, and add it after the takeover"));
+            .orElseThrow(() ->
+                new IOException(
+                    "this member was removed from the cluster, or has not joined it yet: move"
+                        + " its data directory away, and add it after the takeover"));
     // Entries of an earlier term may remain behind a snapshot that a leader has sent.
     EtcdState.LogEnd last =
         Collections.max(
@@ -210,11 +209,10 @@ public final class EtcdMember implements AutoCloseable {
     MvccKeyValue latest = BackendCodec.keyValue(rows.value(), key.main(), key.tombstone());
     try (SnapshotFile copy = SnapshotFile.open(file)) {
       boolean isContinued =
-          copy.read(
-              (meta, view) -> {
-                RevisionRow row = view.at(new Revision(key.main(), key.sub()));
-                return row == null ? key.main() <= meta.compacted() : row.kv().equals(latest);
-              });
+          copy.read((meta, view) -> {
+            RevisionRow row = view.at(new Revision(key.main(), key.sub()));
+            return row == null ? key.main() <= meta.compacted() : row.kv().equals(latest);
+          });
       if (!isContinued) {
         throw new IOException(
             "the member with the latest log has another history: " + EtcdState.REMEDY);

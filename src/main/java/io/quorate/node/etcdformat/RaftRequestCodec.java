@@ -152,10 +152,9 @@ final class RaftRequestCodec {
   /** etcd mostly refuses such a transaction as compacted; Quorate would apply its writes. */
   private static boolean readsNegativeRevision(TxnRequest txn) {
     return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .anyMatch(
-            op ->
-                op.getRequestRange().getRevision() < 0
-                    || (op.hasRequestTxn() && readsNegativeRevision(op.getRequestTxn())));
+        .anyMatch(op ->
+            op.getRequestRange().getRevision() < 0
+                || (op.hasRequestTxn() && readsNegativeRevision(op.getRequestTxn())));
   }
 
   private static @Nullable StateMachineCommand alarm(AlarmRequest request) {

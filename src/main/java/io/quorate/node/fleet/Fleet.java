@@ -155,14 +155,13 @@ public final class Fleet {
         .thenApply(done -> true)
         .toCompletableFuture()
         .completeOnTimeout(false, TERMINATION_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenAccept(
-            terminated -> {
-              if (!terminated) {
-                LOG.atWarn()
-                    .addKeyValue("limit", TERMINATION_LIMIT)
-                    .log("the fleet has not stopped in time");
-              }
-            });
+        .thenAccept(terminated -> {
+          if (!terminated) {
+            LOG.atWarn()
+                .addKeyValue("limit", TERMINATION_LIMIT)
+                .log("the fleet has not stopped in time");
+          }
+        });
   }
 
   private synchronized void scheduleCheck(Duration delay) {
@@ -225,15 +224,14 @@ public final class Fleet {
   private void restart() {
     ScheduledExecutorService values = thread;
     if (values != null && !stopped) {
-      values.execute(
-          () -> {
-            ActorSystem<Void> previous = system;
-            system = null;
-            if (previous != null) {
-              terminate(previous).join();
-            }
-            open();
-          });
+      values.execute(() -> {
+        ActorSystem<Void> previous = system;
+        system = null;
+        if (previous != null) {
+          terminate(previous).join();
+        }
+        open();
+      });
     }
   }
 
@@ -252,11 +250,10 @@ public final class Fleet {
     String name = "fleet-" + Long.toHexString(facts.clusterId());
     FleetActor.Owner owner = new FleetActor.Owner(timing, next -> view = next, this::restart);
     Behavior<Void> guardian =
-        Behaviors.setup(
-            context -> {
-              context.spawn(FleetActor.create(facts, owner), FleetActor.NAME, Props.empty());
-              return Behaviors.empty();
-            });
+        Behaviors.setup(context -> {
+          context.spawn(FleetActor.create(facts, owner), FleetActor.NAME, Props.empty());
+          return Behaviors.empty();
+        });
     return ActorSystem.create(guardian, name, setup);
   }
 }

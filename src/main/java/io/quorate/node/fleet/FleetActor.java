@@ -96,14 +96,11 @@ final class FleetActor {
   }
 
   static Behavior<FleetCommand> create(FleetFacts facts, Owner owner) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> {
-                  timers.startTimerWithFixedDelay(
-                      Tick.TICK, Duration.ZERO, owner.timing().checkInterval());
-                  return new FleetActor(context, facts, owner).receive();
-                }));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> {
+          timers.startTimerWithFixedDelay(Tick.TICK, Duration.ZERO, owner.timing().checkInterval());
+          return new FleetActor(context, facts, owner).receive();
+        }));
   }
 
   /** The role that identifies a Raft member in Pekko Cluster. */
@@ -220,12 +217,11 @@ final class FleetActor {
 
   private Set<Long> live(long now) {
     Set<Long> live = new TreeSet<>();
-    heardNanos.forEach(
-        (member, heard) -> {
-          if (now - heard < owner.timing().livenessTimeout().toNanos()) {
-            live.add(member);
-          }
-        });
+    heardNanos.forEach((member, heard) -> {
+      if (now - heard < owner.timing().livenessTimeout().toNanos()) {
+        live.add(member);
+      }
+    });
     return live;
   }
 
@@ -239,11 +235,10 @@ final class FleetActor {
         facts
             .portOf(id)
             .thenAccept(port -> context.getSelf().tell(new Announced(id, port)))
-            .exceptionally(
-                failure -> {
-                  LOG.debug("no fleet port from member {}", Long.toHexString(id), failure);
-                  return null;
-                });
+            .exceptionally(failure -> {
+              LOG.debug("no fleet port from member {}", Long.toHexString(id), failure);
+              return null;
+            });
       }
     }
   }

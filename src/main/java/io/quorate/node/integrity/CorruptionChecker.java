@@ -136,20 +136,19 @@ public final class CorruptionChecker implements MetricsSource {
   private void failWith(String corruption, int triesLeft) {
     askOthers(PeerRequest.SOUNDNESS, Bytes.EMPTY)
         .thenApply(others -> verdict(new DigestReply.Damaged(), others))
-        .whenComplete(
-            (verdict, failure) -> {
-              if (verdict == Verdict.ASK_AGAIN && triesLeft > 1) {
-                threads.schedule(ANSWER_WITHIN, () -> failWith(corruption, triesLeft - 1));
-              } else if (quarantined) {
-                state.fail(new IllegalStateException("the new store is corrupt: " + corruption));
-              } else if (verdict == Verdict.QUARANTINE) {
-                quarantine(corruption);
-              } else if (mayRebuild) {
-                rebuild(corruption);
-              } else {
-                state.fail(new IllegalStateException("the store is corrupt: " + corruption));
-              }
-            });
+        .whenComplete((verdict, failure) -> {
+          if (verdict == Verdict.ASK_AGAIN && triesLeft > 1) {
+            threads.schedule(ANSWER_WITHIN, () -> failWith(corruption, triesLeft - 1));
+          } else if (quarantined) {
+            state.fail(new IllegalStateException("the new store is corrupt: " + corruption));
+          } else if (verdict == Verdict.QUARANTINE) {
+            quarantine(corruption);
+          } else if (mayRebuild) {
+            rebuild(corruption);
+          } else {
+            state.fail(new IllegalStateException("the store is corrupt: " + corruption));
+          }
+        });
   }
 
   /** Executes the {@code verdict} on this member's store; {@code reason} is what was found. */
@@ -257,18 +256,17 @@ public final class CorruptionChecker implements MetricsSource {
       return;
     }
     askOthers(PeerRequest.DIGEST, Bytes.ofLong(at))
-        .thenAccept(
-            others -> {
-              Verdict verdict = verdict(answerOf(own), others);
-              Set<Long> differing = differing(answerOf(own), others);
-              differing.stream().filter(others::containsKey).forEach(id -> tell(id, at, own));
-              if (!scrub.hasFinding()) {
-                execute(verdict, reason(at));
-              }
-              if (differing.isEmpty() && others.size() + 1 >= state.members().size()) {
-                compared = at;
-              }
-            });
+        .thenAccept(others -> {
+          Verdict verdict = verdict(answerOf(own), others);
+          Set<Long> differing = differing(answerOf(own), others);
+          differing.stream().filter(others::containsKey).forEach(id -> tell(id, at, own));
+          if (!scrub.hasFinding()) {
+            execute(verdict, reason(at));
+          }
+          if (differing.isEmpty() && others.size() + 1 >= state.members().size()) {
+            compared = at;
+          }
+        });
   }
 
   private Set<Long> differing(DigestReply own, Map<Long, DigestReply> others) {
@@ -367,11 +365,10 @@ public final class CorruptionChecker implements MetricsSource {
       return refused("the state at index " + at + " is not known to differ");
     }
     return askOthers(PeerRequest.DIGEST, Bytes.ofLong(at))
-        .thenApply(
-            others -> {
-              execute(verdict(new DigestReply.Sound(own), others), reason(at));
-              return Bytes.EMPTY;
-            });
+        .thenApply(others -> {
+          execute(verdict(new DigestReply.Sound(own), others), reason(at));
+          return Bytes.EMPTY;
+        });
   }
 
   /** A complete snapshot was received, and will be installed. */
@@ -385,11 +382,10 @@ public final class CorruptionChecker implements MetricsSource {
     if (quarantined && !installing) {
       cluster
           .askLeader(PeerRequest.REPAIR, Bytes.ofLong(state.memberId()))
-          .exceptionally(
-              failure -> {
-                LOG.debug("no leader has sent a snapshot yet: {}", failure.getMessage());
-                return Bytes.EMPTY;
-              });
+          .exceptionally(failure -> {
+            LOG.debug("no leader has sent a snapshot yet: {}", failure.getMessage());
+            return Bytes.EMPTY;
+          });
     }
   }
 

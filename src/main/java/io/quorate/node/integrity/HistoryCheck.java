@@ -199,20 +199,18 @@ public final class HistoryCheck {
     cluster
         .askIfReachable(voter, PeerRequest.HISTORY, question.encode(), timeout)
         .thenApply(answer -> CodedEnum.ofCode(Answer.values(), answer.at(0)))
-        .exceptionally(
-            failure ->
-                UNSUPPORTED.equals(Failures.unwrap(failure).getMessage())
-                    ? Answer.AGREES
-                    : Answer.UNKNOWN)
-        .thenAccept(
-            answer -> {
-              switch (answer) {
-                case UNKNOWN -> beingAsked.remove(voter);
-                case AGREES -> agreed(voter, question, own);
-                case DIFFERS -> differed(voter, question.applied());
-                case LACKS -> state.fail(DivergedLogException.ahead(question.log()));
-              }
-            });
+        .exceptionally(failure ->
+            UNSUPPORTED.equals(Failures.unwrap(failure).getMessage())
+                ? Answer.AGREES
+                : Answer.UNKNOWN)
+        .thenAccept(answer -> {
+          switch (answer) {
+            case UNKNOWN -> beingAsked.remove(voter);
+            case AGREES -> agreed(voter, question, own);
+            case DIFFERS -> differed(voter, question.applied());
+            case LACKS -> state.fail(DivergedLogException.ahead(question.log()));
+          }
+        });
   }
 
   private void agreed(long voter, Question question, Standing own) {

@@ -86,10 +86,9 @@ public record Quarantine(String reason, ClusterMembers cluster) {
       DurableFile.remove(dir.resolve(NAME));
     }
     QuarantinedStore.setAside(dir)
-        .ifPresent(
-            aside ->
-                LOG.atWarn()
-                    .addKeyValue("path", aside)
-                    .log("the replaced store is set aside; delete it when you no longer need it"));
+        .ifPresent(aside ->
+            LOG.atWarn()
+                .addKeyValue("path", aside)
+                .log("the replaced store is set aside; delete it when you no longer need it"));
   }
 }

@@ -65,11 +65,10 @@ public enum QuarantineExit {
     if (Quarantine.resume(storeDir) != null) {
       QuarantineExit exit =
           find(storeDir, LogFiles.open(journalDir))
-              .orElseThrow(
-                  () ->
-                      new IllegalStateException(
-                          "--force-new-cluster needs a store that can be read, or a log with all"
-                              + " writes: choose another member, or restore a snapshot"));
+              .orElseThrow(() ->
+                  new IllegalStateException(
+                      "--force-new-cluster needs a store that can be read, or a log with all"
+                          + " writes: choose another member, or restore a snapshot"));
       LOG.atWarn().addKeyValue("step", exit.step()).log("leaving the quarantine");
       exit.take(storeDir);
     }

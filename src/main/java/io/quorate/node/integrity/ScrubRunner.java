@@ -133,11 +133,10 @@ final class ScrubRunner implements MetricsSource {
         STEP_EVERY.multipliedBy(skipped + 1L),
         () ->
             tick()
-                .whenComplete(
-                    (done, failure) -> {
-                      LinkageErrors.notice(failure);
-                      scheduleTick();
-                    }));
+                .whenComplete((done, failure) -> {
+                  LinkageErrors.notice(failure);
+                  scheduleTick();
+                }));
   }
 
   /** Starts a step on the reader pool, since the shared threads must not wait for the disk. */

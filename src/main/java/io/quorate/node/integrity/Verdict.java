@@ -61,12 +61,11 @@ public enum Verdict {
   /** The digests of the members that know of no damage. */
   static Map<Long, Long> digests(Map<Long, DigestReply> answers) {
     Map<Long, Long> digests = new TreeMap<>();
-    answers.forEach(
-        (member, answer) -> {
-          if (answer instanceof DigestReply.Sound sound) {
-            digests.put(member, sound.digest());
-          }
-        });
+    answers.forEach((member, answer) -> {
+      if (answer instanceof DigestReply.Sound sound) {
+        digests.put(member, sound.digest());
+      }
+    });
     return digests;
   }
 

@@ -120,10 +120,9 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
    */
   public static Behavior<Command> create(
       LeaseLimits limits, LeasePort port, LeaseRevocations revocations, LongSupplier nanos) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new LeaseActor(context, timers, limits, port, revocations, nanos)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new LeaseActor(context, timers, limits, port, revocations, nanos)));
   }
 
   /** Sends {@link Renew}; completes with the TTL in seconds, or 0 if there is no such lease. */
@@ -252,24 +251,22 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
             ask.keys() ? port.keys(ask.id()) : CompletableFuture.completedStage(List.of());
         answer(
             ask,
-            keys.thenApply(
-                list ->
-                    new LeaseTimeToLive(
-                        ask.id(), time.grantedSeconds(), time.remainingSeconds(), list)));
+            keys.thenApply(list ->
+                new LeaseTimeToLive(
+                    ask.id(), time.grantedSeconds(), time.remainingSeconds(), list)));
       }
     }
     return this;
   }
 
   private static void answer(TimeToLive ask, CompletionStage<LeaseTimeToLive> stage) {
-    stage.whenComplete(
-        (view, failure) -> {
-          if (failure == null) {
-            ask.reply().complete(view);
-          } else {
-            ask.reply().completeExceptionally(EtcdExceptions.of(failure));
-          }
-        });
+    stage.whenComplete((view, failure) -> {
+      if (failure == null) {
+        ask.reply().complete(view);
+      } else {
+        ask.reply().completeExceptionally(EtcdExceptions.of(failure));
+      }
+    });
   }
 
   private Behavior<Command> onListIds(ListIds list) {
@@ -343,25 +340,23 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
     @Override
     public void renewAtLeader(long id, RenewReply reply) {
       port.renewAtLeader(id)
-          .whenComplete(
-              (ttl, failure) -> {
-                if (failure == null) {
-                  reply.renewed(ttl);
-                } else {
-                  reply.failed(EtcdExceptions.of(failure));
-                }
-              });
+          .whenComplete((ttl, failure) -> {
+            if (failure == null) {
+              reply.renewed(ttl);
+            } else {
+              reply.failed(EtcdExceptions.of(failure));
+            }
+          });
     }
 
     /** Logs a failure: the manager proposes the same again later. */
     private void ignoreResult(CompletionStage<CommandResponse> proposal, String what) {
       var log = getContext().getSystem().log();
-      proposal.whenComplete(
-          (answer, failure) -> {
-            if (failure != null) {
-              log.debug("failed to {}: {}", what, EtcdExceptions.of(failure).text());
-            }
-          });
+      proposal.whenComplete((answer, failure) -> {
+        if (failure != null) {
+          log.debug("failed to {}: {}", what, EtcdExceptions.of(failure).text());
+        }
+      });
     }
 
     private static StateMachineCommand checkpoint(List<LeaseCheckpoint> checkpoints) {

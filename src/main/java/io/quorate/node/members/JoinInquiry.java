@@ -64,11 +64,10 @@ public final class JoinInquiry implements AutoCloseable {
       client
           .request(url, Bytes.EMPTY)
           .thenAccept(answer::complete)
-          .exceptionally(
-              failure -> {
-                onFailure(url, failure);
-                return null;
-              });
+          .exceptionally(failure -> {
+            onFailure(url, failure);
+            return null;
+          });
     }
   }
 

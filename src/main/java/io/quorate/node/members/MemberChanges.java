@@ -285,15 +285,14 @@ public final class MemberChanges {
     }
     return cluster
         .readIndex()
-        .thenCompose(
-            confirmed -> {
-              List<ClusterMember> members = state.members();
-              if (members.stream().anyMatch(member -> isUnstartedAt(member, peerUrls))) {
-                return CompletableFuture.completedFuture(new CommandResponse.Members(0, members));
-              }
-              LOG.info("adding a learner at {}, which asked to join", peerUrls);
-              return add(new ClusterMember(newId(peerUrls), "", peerUrls, List.of(), true));
-            })
+        .thenCompose(confirmed -> {
+          List<ClusterMember> members = state.members();
+          if (members.stream().anyMatch(member -> isUnstartedAt(member, peerUrls))) {
+            return CompletableFuture.completedFuture(new CommandResponse.Members(0, members));
+          }
+          LOG.info("adding a learner at {}, which asked to join", peerUrls);
+          return add(new ClusterMember(newId(peerUrls), "", peerUrls, List.of(), true));
+        })
         .thenApply(this::encodeMembers);
   }
 
@@ -364,31 +363,28 @@ public final class MemberChanges {
     return cluster
         .readIndex()
         .thenCompose(confirmed -> cluster.progressOf(id))
-        .thenCompose(
-            percent -> {
-              boolean learner = state.members().stream().anyMatch(m -> m.id() == id && m.learner());
-              if (percent < 0) {
-                return refused(EtcdError.MEMBER_NOT_FOUND);
-              }
-              if (learner && percent < READY_PERCENT) {
-                return refused(EtcdError.LEARNER_NOT_READY);
-              }
-              List<ClusterMember> voters = state.voters();
-              long started = 1 + voters.stream().filter(MemberChanges::isStarted).count();
-              if (settings.strictReconfigCheck() && started < (voters.size() + 1) / 2 + 1) {
-                return refused(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
-              }
-              return change(
-                  ConfChange.Op.ADD_VOTER, MemberChange.step(MemberChange.Kind.PROMOTE, id));
-            })
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                promotions.promoted();
-              } else {
-                promotions.promotionFailed(reason(failure));
-              }
-            });
+        .thenCompose(percent -> {
+          boolean learner = state.members().stream().anyMatch(m -> m.id() == id && m.learner());
+          if (percent < 0) {
+            return refused(EtcdError.MEMBER_NOT_FOUND);
+          }
+          if (learner && percent < READY_PERCENT) {
+            return refused(EtcdError.LEARNER_NOT_READY);
+          }
+          List<ClusterMember> voters = state.voters();
+          long started = 1 + voters.stream().filter(MemberChanges::isStarted).count();
+          if (settings.strictReconfigCheck() && started < (voters.size() + 1) / 2 + 1) {
+            return refused(EtcdError.MEMBER_NOT_ENOUGH_STARTED);
+          }
+          return change(ConfChange.Op.ADD_VOTER, MemberChange.step(MemberChange.Kind.PROMOTE, id));
+        })
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            promotions.promoted();
+          } else {
+            promotions.promotionFailed(reason(failure));
+          }
+        });
   }
 
   /** A text of which there are few. */

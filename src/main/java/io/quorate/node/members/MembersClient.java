@@ -176,11 +176,10 @@ public final class MembersClient {
     for (String url : peerUrls) {
       CompletionStage<Answers> one =
           request(url, sender)
-              .thenApply(
-                  answer -> {
-                    onAnswer.accept(answer);
-                    return new Answers(List.of(answer), List.of());
-                  })
+              .thenApply(answer -> {
+                onAnswer.accept(answer);
+                return new Answers(List.of(answer), List.of());
+              })
               .exceptionally(failure -> unanswered(url, failure));
       all = all.thenCombine(one, Answers::plus);
     }

@@ -122,12 +122,11 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
       for (ClusterMember member : state.members()) {
         if (member.learner()) {
           promoteUnlessReplica(member.id())
-              .whenComplete(
-                  (answer, error) ->
-                      LOG.debug(
-                          "promotion of {}: {}",
-                          Long.toHexString(member.id()),
-                          error == null ? answer : error.getMessage()));
+              .whenComplete((answer, error) ->
+                  LOG.debug(
+                      "promotion of {}: {}",
+                      Long.toHexString(member.id()),
+                      error == null ? answer : error.getMessage()));
         }
       }
     }
@@ -143,12 +142,11 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
       return CompletableFuture.completedFuture("not connected");
     }
     return open.ask(learner, PeerRequest.READ_REPLICA, Bytes.EMPTY, settings.requestTimeout())
-        .thenCompose(
-            response ->
-                PeerRequest.hasResult(response)
-                        && new ByteReader(PeerRequest.unwrap(response)).getBoolean()
-                    ? CompletableFuture.completedFuture("it is a read replica")
-                    : changes.promote(learner).thenApply(members -> "done"));
+        .thenCompose(response ->
+            PeerRequest.hasResult(response)
+                    && new ByteReader(PeerRequest.unwrap(response)).getBoolean()
+                ? CompletableFuture.completedFuture("it is a read replica")
+                : changes.promote(learner).thenApply(members -> "done"));
   }
 
   /**
@@ -173,10 +171,9 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
       return CompletableFuture.failedFuture(EtcdError.UNHEALTHY.exception());
     }
     return open.ask(member, PeerRequest.DISK_ROOM, Bytes.EMPTY, settings.requestTimeout())
-        .thenApply(
-            response ->
-                !PeerRequest.hasResult(response)
-                    || new ByteReader(PeerRequest.unwrap(response)).getBoolean());
+        .thenApply(response ->
+            !PeerRequest.hasResult(response)
+                || new ByteReader(PeerRequest.unwrap(response)).getBoolean());
   }
 
   /** Names the member that should lead when this one stops, or {@link HardState#NOBODY}. */
@@ -372,17 +369,16 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
       CompletableFuture<T> answer) {
     attempt
         .get()
-        .whenComplete(
-            (done, failure) -> {
-              EtcdException error = failure == null ? null : EtcdExceptions.of(failure);
-              if (error == null) {
-                answer.complete(done);
-              } else if (!again.test(error) || threads.clock().nanoTime() - deadlineNanos >= 0) {
-                answer.completeExceptionally(error);
-              } else {
-                threads.schedule(RETRY, () -> retry(attempt, again, deadlineNanos, answer));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          EtcdException error = failure == null ? null : EtcdExceptions.of(failure);
+          if (error == null) {
+            answer.complete(done);
+          } else if (!again.test(error) || threads.clock().nanoTime() - deadlineNanos >= 0) {
+            answer.completeExceptionally(error);
+          } else {
+            threads.schedule(RETRY, () -> retry(attempt, again, deadlineNanos, answer));
+          }
+        });
   }
 
   /** Sends a request to {@code member}; fails with its error, or if it is not reachable. */

@@ -210,37 +210,34 @@ public final class PeerCapabilities {
     }
     return cluster
         .askIfReachable(member, PeerRequest.FORMAT, Bytes.EMPTY, ANSWER_WITHIN)
-        .handle(
-            (answer, failure) -> {
-              if (failure != null) {
-                // An earlier release does not know the request. A slow member keeps its heap.
-                Report kept =
-                    answers.computeIfPresent(
-                        member,
-                        (id, old) ->
-                            isOfConnection(old, id, threads.clock().nanoTime())
-                                ? old
-                                : old.outdated());
-                return kept == null ? FormatVersions.DATA_DIR : kept.version();
-              }
-              ByteReader in = new ByteReader(answer);
-              int version = in.getVarInt();
-              long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
-              boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
-              OptionalLong offset = known == null ? OptionalLong.empty() : known.clockOffset();
-              OptionalLong median = known == null ? OptionalLong.empty() : known.medianOffset();
-              if (!in.isAtEnd() && !isLate) {
-                long asked = TimeUnit.NANOSECONDS.toMillis(now);
-                offset = OptionalLong.of(in.getVarLong() - asked);
-                long theirs = in.isAtEnd() ? RevisionTimes.UNKNOWN : in.getVarLong();
-                median =
-                    theirs == RevisionTimes.UNKNOWN
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(theirs - asked);
-              }
-              answers.put(member, new Report(version, heap, offset, median, now));
-              return version;
-            });
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            // An earlier release does not know the request. A slow member keeps its heap.
+            Report kept =
+                answers.computeIfPresent(
+                    member,
+                    (id, old) ->
+                        isOfConnection(old, id, threads.clock().nanoTime()) ? old : old.outdated());
+            return kept == null ? FormatVersions.DATA_DIR : kept.version();
+          }
+          ByteReader in = new ByteReader(answer);
+          int version = in.getVarInt();
+          long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
+          boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
+          OptionalLong offset = known == null ? OptionalLong.empty() : known.clockOffset();
+          OptionalLong median = known == null ? OptionalLong.empty() : known.medianOffset();
+          if (!in.isAtEnd() && !isLate) {
+            long asked = TimeUnit.NANOSECONDS.toMillis(now);
+            offset = OptionalLong.of(in.getVarLong() - asked);
+            long theirs = in.isAtEnd() ? RevisionTimes.UNKNOWN : in.getVarLong();
+            median =
+                theirs == RevisionTimes.UNKNOWN
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(theirs - asked);
+          }
+          answers.put(member, new Report(version, heap, offset, median, now));
+          return version;
+        });
   }
 
   private boolean isCurrent(Report known, long member, long nowNanos) {

@@ -324,12 +324,11 @@ final class PeerRouter implements RaftTransport, LinkListener {
       return;
     }
     peers.keySet().stream().filter(id -> !next.containsKey(id)).forEach(transport::disconnect);
-    next.forEach(
-        (id, urls) -> {
-          if (!urls.equals(peers.get(id))) {
-            connect(id, urls);
-          }
-        });
+    next.forEach((id, urls) -> {
+      if (!urls.equals(peers.get(id))) {
+        connect(id, urls);
+      }
+    });
     peers.clear();
     peers.putAll(next);
   }

@@ -61,10 +61,9 @@ public final class RootRequests {
   private CompletionStage<Requester> checkHere(Requester requester) {
     return requests
         .readIndex()
-        .thenApply(
-            confirmed -> {
-              requester.checkRoot(state.auth());
-              return Requester.MEMBER;
-            });
+        .thenApply(confirmed -> {
+          requester.checkRoot(state.auth());
+          return Requester.MEMBER;
+        });
   }
 }

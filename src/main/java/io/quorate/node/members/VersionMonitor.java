@@ -81,22 +81,20 @@ public final class VersionMonitor {
   private void updateClusterVersion() {
     ClusterVersion wanted = versions().downgradeTarget().orElse(ClusterVersion.SUPPORTED);
     if (state.isLeader() && !versions().current().equals(wanted)) {
-      withSupported(
-          supported ->
-              versions()
-                  .next(supported)
-                  .ifPresent(next -> propose(new StateMachineCommand.SetClusterVersion(next))));
+      withSupported(supported ->
+          versions()
+              .next(supported)
+              .ifPresent(next -> propose(new StateMachineCommand.SetClusterVersion(next))));
     }
   }
 
   private void endDowngrade() {
     if (state.isLeader() && versions().downgradeTarget().isPresent()) {
-      withSupported(
-          supported -> {
-            if (versions().isDowngraded(supported)) {
-              propose(new StateMachineCommand.SetDowngrade(Optional.empty()));
-            }
-          });
+      withSupported(supported -> {
+        if (versions().isDowngraded(supported)) {
+          propose(new StateMachineCommand.SetDowngrade(Optional.empty()));
+        }
+      });
     }
   }
 
@@ -119,26 +117,24 @@ public final class VersionMonitor {
                         .toList());
       }
     }
-    all.whenComplete(
-        (supported, failure) -> {
-          if (failure == null) {
-            action.accept(supported);
-          } else {
-            LOG.debug("the version of a member is unknown", failure);
-          }
-        });
+    all.whenComplete((supported, failure) -> {
+      if (failure == null) {
+        action.accept(supported);
+      } else {
+        LOG.debug("the version of a member is unknown", failure);
+      }
+    });
   }
 
   private void propose(StateMachineCommand change) {
     requests
         .propose(change)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
-                    .log("failed to update the cluster version");
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.atWarn()
+                .addKeyValue("error", Failures.unwrap(failure).getMessage())
+                .log("failed to update the cluster version");
+          }
+        });
   }
 }

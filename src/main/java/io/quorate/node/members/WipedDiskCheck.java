@@ -261,15 +261,14 @@ public final class WipedDiskCheck {
   public CompletionStage<Void> readmit(long id) {
     return requests
         .ask(core -> isSoleWitness(core, id), false)
-        .thenAccept(
-            isSafe -> {
-              if (!isSafe || !cluster.connectedFor(id).isZero()) {
-                throw new EtcdException(
-                    EtcdError.Code.FAILED_PRECONDITION,
-                    "member %s cannot confirm that it has all entries of the lost member"
-                        .formatted(Long.toHexString(state.memberId())));
-              }
-            });
+        .thenAccept(isSafe -> {
+          if (!isSafe || !cluster.connectedFor(id).isZero()) {
+            throw new EtcdException(
+                EtcdError.Code.FAILED_PRECONDITION,
+                "member %s cannot confirm that it has all entries of the lost member"
+                    .formatted(Long.toHexString(state.memberId())));
+          }
+        });
   }
 
   private static boolean isSoleWitness(RaftCore core, long lost) {

@@ -138,13 +138,10 @@ public final class RaftActor {
 
   /** The behavior of an actor that recovers its log first. */
   public static Behavior<RaftCommand> create(Settings settings, Dependencies dependencies) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers ->
-                    new RecoveringRaft(
-                            context, new RaftActor(context, timers, settings, dependencies))
-                        .start()));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers ->
+            new RecoveringRaft(context, new RaftActor(context, timers, settings, dependencies))
+                .start()));
   }
 
   /** Reports that the member cannot continue, and stops the actor. */

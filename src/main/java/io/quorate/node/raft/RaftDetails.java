@@ -18,13 +18,9 @@ public record RaftDetails(long vote, List<Replica> replicas) {
     return new RaftDetails(
         raft.vote(),
         raft.progress().stream()
-            .map(
-                each ->
-                    new Replica(
-                        each.id(),
-                        each.match(),
-                        each.next(),
-                        each.state().getClass().getSimpleName()))
+            .map(each ->
+                new Replica(
+                    each.id(), each.match(), each.next(), each.state().getClass().getSimpleName()))
             .toList());
   }
 

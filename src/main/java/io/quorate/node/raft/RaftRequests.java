@@ -257,15 +257,14 @@ public final class RaftRequests {
       public void done(ReadConfirmed confirmed) {
         confirmHistory
             .get()
-            .thenAccept(
-                isPrefix -> {
-                  if (isPrefix) {
-                    state.markCaughtUp();
-                    completion.done(confirmed);
-                  } else {
-                    failed(EtcdError.TIMEOUT.exception());
-                  }
-                });
+            .thenAccept(isPrefix -> {
+              if (isPrefix) {
+                state.markCaughtUp();
+                completion.done(confirmed);
+              } else {
+                failed(EtcdError.TIMEOUT.exception());
+              }
+            });
       }
 
       @Override

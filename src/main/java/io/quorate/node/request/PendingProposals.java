@@ -273,12 +273,11 @@ public final class PendingProposals {
    */
   public void expire(long nowNanos, Supplier<Set<Long>> untouched) {
     List<Long> late = new ArrayList<>(0);
-    pending.forEach(
-        (id, each) -> {
-          if (each.deadlineNanos() - nowNanos <= 0) {
-            late.add(id);
-          }
-        });
+    pending.forEach((id, each) -> {
+      if (each.deadlineNanos() - nowNanos <= 0) {
+        late.add(id);
+      }
+    });
     if (late.isEmpty()) {
       return;
     }

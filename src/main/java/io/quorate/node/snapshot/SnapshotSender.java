@@ -85,21 +85,18 @@ public final class SnapshotSender {
     CompletableFuture.completedStage(store.bytes())
         .thenApplyAsync(bytes -> Bytes.ofLong(bytes.getAsLong()), threads.readerPool())
         .thenCompose(offer -> askPartial.apply(to, offer))
-        .thenCompose(
-            answer ->
-                SnapshotReader.open(
-                    store, threads.readerPool(), SnapshotCodec.decodeLastRow(answer)))
+        .thenCompose(answer ->
+            SnapshotReader.open(store, threads.readerPool(), SnapshotCodec.decodeLastRow(answer)))
         .thenComposeAsync(reader -> new Outgoing(request, reader).run(), threads.readerPool())
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("member-id", Long.toHexString(to))
-                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
-                    .log("failed to send a snapshot");
-              }
-              ended(to, failure == null);
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            LOG.atWarn()
+                .addKeyValue("member-id", Long.toHexString(to))
+                .addKeyValue("error", Failures.unwrap(failure).getMessage())
+                .log("failed to send a snapshot");
+          }
+          ended(to, failure == null);
+        });
   }
 
   /**

@@ -71,10 +71,8 @@ public final class AutoCompactor extends AbstractBehavior<AutoCompactor.Command>
 
   /** The behavior of the actor. */
   public static Behavior<Command> create(AutoCompaction.Policy policy, Dependencies dependencies) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new AutoCompactor(context, timers, policy, dependencies)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new AutoCompactor(context, timers, policy, dependencies)));
   }
 
   @Override

@@ -163,9 +163,8 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
 
   /** The behavior of the actor. */
   public static Behavior<Command> create(Dependencies dependencies) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new NoSpaceAlarmActor(context, timers, dependencies)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new NoSpaceAlarmActor(context, timers, dependencies)));
   }
 
   @Override

@@ -46,17 +46,16 @@ public final class NoSpaceReport {
     if (scanning.compareAndSet(false, true)) {
       largestUnder(Bytes.EMPTY)
           .thenCompose(first -> withinLargest(first).thenApply(second -> List.of(first, second)))
-          .whenComplete(
-              (levels, failure) -> {
-                scanning.set(false);
-                if (failure == null) {
-                  log(levels.get(0), levels.get(1));
-                } else {
-                  LOG.atInfo()
-                      .addKeyValue("error", Failures.unwrap(failure).getMessage())
-                      .log("largest prefixes not determined");
-                }
-              });
+          .whenComplete((levels, failure) -> {
+            scanning.set(false);
+            if (failure == null) {
+              log(levels.get(0), levels.get(1));
+            } else {
+              LOG.atInfo()
+                  .addKeyValue("error", Failures.unwrap(failure).getMessage())
+                  .log("largest prefixes not determined");
+            }
+          });
     }
   }
 

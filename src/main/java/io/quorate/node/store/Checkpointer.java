@@ -201,10 +201,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    */
   public static Behavior<Command> create(
       LmdbStore store, DiskSpace space, CompactionPace pace, Dependencies dependencies) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(
-                timers -> new Checkpointer(context, timers, store, space, pace, dependencies)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(
+            timers -> new Checkpointer(context, timers, store, space, pace, dependencies)));
   }
 
   @Override

@@ -109,16 +109,15 @@ public final class KeyReads {
    */
   private void unlessApplied(long index, Runnable work) {
     pool.of(this)
-        .execute(
-            () -> {
-              try {
-                if (appliedIndex.getAsLong() < index) {
-                  work.run();
-                }
-              } catch (RuntimeException e) {
-                // The state machine meets the same failure, and reports it.
-              }
-            });
+        .execute(() -> {
+          try {
+            if (appliedIndex.getAsLong() < index) {
+              work.run();
+            }
+          } catch (RuntimeException e) {
+            // The state machine meets the same failure, and reports it.
+          }
+        });
   }
 
   private boolean isCold() {

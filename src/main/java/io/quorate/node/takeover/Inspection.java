@@ -102,28 +102,26 @@ final class Inspection implements AutoCloseable {
     this.dir = dir;
     // These try the ports, at which a long inspection answers probes.
     ofFlags.forEach(this::attempt);
-    attempt(
-        () -> {
-          EtcdMember opened =
-              EtcdMember.open(settings.dataDir(), settings.walDir(), settings.isAlone(), isLive);
-          etcd = opened;
-          checkIntent(opened.state());
-          hasNoSpaceAlarm = opened.hasAlarm(Alarm.Type.NOSPACE);
-          if (hasNoSpaceAlarm) {
-            warnings.add("the NOSPACE alarm stays: free space, and run \"etcdctl alarm disarm\"");
-          }
-          if (opened.mayHaveEarlierPermissionRules()) {
-            warnings.addAll(STRICTER_RULES);
-          }
-          opened.check(obstacles::add);
-          checkOwner();
-        });
+    attempt(() -> {
+      EtcdMember opened =
+          EtcdMember.open(settings.dataDir(), settings.walDir(), settings.isAlone(), isLive);
+      etcd = opened;
+      checkIntent(opened.state());
+      hasNoSpaceAlarm = opened.hasAlarm(Alarm.Type.NOSPACE);
+      if (hasNoSpaceAlarm) {
+        warnings.add("the NOSPACE alarm stays: free space, and run \"etcdctl alarm disarm\"");
+      }
+      if (opened.mayHaveEarlierPermissionRules()) {
+        warnings.addAll(STRICTER_RULES);
+      }
+      opened.check(obstacles::add);
+      checkOwner();
+    });
     attempt(() -> dir.checkMovable(obstacles::add));
-    attempt(
-        () -> {
-          NodeSettings.Peers peers = settings.peers().open();
-          etcd().ifPresent(member -> checkPeerUrls(member.state(), peers));
-        });
+    attempt(() -> {
+      NodeSettings.Peers peers = settings.peers().open();
+      etcd().ifPresent(member -> checkPeerUrls(member.state(), peers));
+    });
   }
 
   private void attempt(Takeover.Check check) {
@@ -192,13 +190,12 @@ final class Inspection implements AutoCloseable {
         .map(ClusterMember::peerUrls)
         .filter(settings.isOwnPod().negate())
         .findFirst()
-        .ifPresent(
-            urls ->
-                obstacles.add(
-                    "the volume belongs to another StatefulSet, with a member at "
-                        + String.join(",", urls)
-                        + ": keep it, save a snapshot of that etcd, and restore the snapshot"
-                        + " into a StatefulSet with another name"));
+        .ifPresent(urls ->
+            obstacles.add(
+                "the volume belongs to another StatefulSet, with a member at "
+                    + String.join(",", urls)
+                    + ": keep it, save a snapshot of that etcd, and restore the snapshot"
+                    + " into a StatefulSet with another name"));
   }
 
   /**
@@ -217,12 +214,11 @@ final class Inspection implements AutoCloseable {
     }
     NativeLibraries.load(settings.dataDir());
     StoreEstimate estimate =
-        member.estimate(
-            bytes -> {
-              rows++;
-              eachRow.run();
-              LongWork.OF_PROCESS.report("inspecting etcd's data", bytes, member.storeBytes());
-            });
+        member.estimate(bytes -> {
+          rows++;
+          eachRow.run();
+          LongWork.OF_PROCESS.report("inspecting etcd's data", bytes, member.storeBytes());
+        });
     storeBytes = estimate.fileBytes();
     spaces.add(
         Space.of(settings.dataDir().resolve(DataDirLayout.MEMBER), storeBytes, dir.storeBytes()));

@@ -28,13 +28,12 @@ sealed interface PeerStatus {
   record Pending(EtcdState etcd, Optional<Store> prepared) implements PeerStatus {
     Bytes encode() {
       ByteWriter out = etcd.write(new ByteWriter(256).put(FormatVersions.TAKEOVER));
-      prepared.ifPresent(
-          store ->
-              out.putLong(store.incarnation())
-                  .putLong(store.last().term())
-                  .putLong(store.last().index())
-                  .putLong(store.bytes())
-                  .putLong(store.checksum()));
+      prepared.ifPresent(store ->
+          out.putLong(store.incarnation())
+              .putLong(store.last().term())
+              .putLong(store.last().index())
+              .putLong(store.bytes())
+              .putLong(store.checksum()));
       return out.toBytes();
     }
 

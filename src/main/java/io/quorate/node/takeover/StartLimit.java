@@ -84,13 +84,12 @@ public record StartLimit(String what, long seconds, String setting, long stepSec
     return Arrays.stream(units.split("\n\n"))
         .filter(unit -> value(unit, "InvocationID").equals(invocation))
         .findFirst()
-        .map(
-            unit ->
-                new StartLimit(
-                    value(unit, "Id"),
-                    isExtended ? NONE : secondsOf(value(unit, "TimeoutStartUSec")),
-                    "TimeoutStartSec",
-                    1));
+        .map(unit ->
+            new StartLimit(
+                value(unit, "Id"),
+                isExtended ? NONE : secondsOf(value(unit, "TimeoutStartUSec")),
+                "TimeoutStartSec",
+                1));
   }
 
   private static String value(String properties, String name) {

@@ -116,11 +116,8 @@ public final class Takeover {
       inspection.checkSize(this::checkStop);
       inspection
           .warnings()
-          .forEach(
-              warning ->
-                  LOG.atWarn()
-                      .addKeyValue("reason", warning)
-                      .log("the takeover may need attention"));
+          .forEach(warning ->
+              LOG.atWarn().addKeyValue("reason", warning).log("the takeover may need attention"));
       if (!inspection.obstacles().isEmpty()) {
         throw new IOException(String.join("; ", inspection.obstacles()));
       }
@@ -210,9 +207,8 @@ public final class Takeover {
     return new DataDir.Owner(
         new MemberIdentity(etcd.clusterId(), etcd.memberId(), settings.name()),
         etcd.members().stream()
-            .map(
-                member ->
-                    new MemberIdentity.InitialMember(member.id(), member.name(), member.peerUrls()))
+            .map(member ->
+                new MemberIdentity.InitialMember(member.id(), member.name(), member.peerUrls()))
             .toList());
   }
 }

@@ -77,14 +77,12 @@ final class TakeoverPeers implements AutoCloseable {
 
   private CompletableFuture<PeerStatus> status(long member) {
     return ask(member, PeerRequest.TAKEOVER, Bytes.EMPTY, STATUS_WITHIN)
-        .thenCompose(
-            answer ->
-                answer.isEmpty()
-                    ? running(member)
-                    : CompletableFuture.completedFuture(PeerStatus.Pending.decode(answer)))
-        .exceptionally(
-            failure ->
-                new PeerStatus.Absent(String.valueOf(Failures.unwrap(failure).getMessage())));
+        .thenCompose(answer ->
+            answer.isEmpty()
+                ? running(member)
+                : CompletableFuture.completedFuture(PeerStatus.Pending.decode(answer)))
+        .exceptionally(failure ->
+            new PeerStatus.Absent(String.valueOf(Failures.unwrap(failure).getMessage())));
   }
 
   private CompletableFuture<PeerStatus> running(long member) {
@@ -96,13 +94,12 @@ final class TakeoverPeers implements AutoCloseable {
   Bytes chunk(long member, long incarnation, long offset) {
     Bytes request = new ByteWriter(2 * Long.BYTES).putLong(incarnation).putLong(offset).toBytes();
     return ask(member, PeerRequest.TAKEOVER_CHUNK, request, CHUNK_WITHIN)
-        .exceptionally(
-            failure -> {
-              LOG.atWarn()
-                  .addKeyValue("error", Failures.unwrap(failure).getMessage())
-                  .log("failed to copy the converted store; retrying");
-              return Bytes.EMPTY;
-            })
+        .exceptionally(failure -> {
+          LOG.atWarn()
+              .addKeyValue("error", Failures.unwrap(failure).getMessage())
+              .log("failed to copy the converted store; retrying");
+          return Bytes.EMPTY;
+        })
         .join();
   }
 

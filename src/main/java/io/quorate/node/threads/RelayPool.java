@@ -197,11 +197,10 @@ public final class RelayPool extends AbstractExecutorService {
       task.run();
       return;
     }
-    worker.runAside(
-        () -> {
-          task.run();
-          return true;
-        });
+    worker.runAside(() -> {
+      task.run();
+      return true;
+    });
   }
 
   private void executePoll(Runnable task) {

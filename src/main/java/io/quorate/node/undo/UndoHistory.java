@@ -166,11 +166,10 @@ public final class UndoHistory implements Checkpointer.Archive {
   private void beginWork(Work first) {
     busySinceNanos = threads.clock().nanoTime();
     progressNanos = busySinceNanos;
-    writer.execute(
-        () -> {
-          attempt(first);
-          step();
-        });
+    writer.execute(() -> {
+      attempt(first);
+      step();
+    });
   }
 
   private void progressed() {

@@ -24,12 +24,11 @@ record UndoMetrics(UndoView view, long now, boolean hidesNames) {
   void writeTo(MetricsText page) {
     Map<String, Long> evicted = new TreeMap<>();
     view.evictedAfter(0, KeyRange.prefix(Bytes.EMPTY))
-        .forEach(
-            (prefix, last) -> {
-              String label = label(prefix);
-              boolean fits = evicted.size() < LABELS_MAX || evicted.containsKey(label);
-              evicted.merge(fits ? label : "*", last.revision(), Math::max);
-            });
+        .forEach((prefix, last) -> {
+          String label = label(prefix);
+          boolean fits = evicted.size() < LABELS_MAX || evicted.containsKey(label);
+          evicted.merge(fits ? label : "*", last.revision(), Math::max);
+        });
     List<UndoView.Gap> gaps = view.gapsAfter(0);
     long afterGaps = gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1).last() + 1;
     long complete = evicted.values().stream().reduce(afterGaps, Math::max);
@@ -46,9 +45,8 @@ record UndoMetrics(UndoView view, long now, boolean hidesNames) {
             "quorate_undo_eviction_age_seconds",
             MetricsText.Type.GAUGE,
             "Age of the newest change under a prefix that was evicted from the undo history.");
-    evicted.forEach(
-        (label, revision) ->
-            page.sample(MetricsText.labels("prefix", label), age(view.secondsOf(revision))));
+    evicted.forEach((label, revision) ->
+        page.sample(MetricsText.labels("prefix", label), age(view.secondsOf(revision))));
   }
 
   private long age(long seconds) {

@@ -33,12 +33,11 @@ public final class StoreHistoryReader implements HistoryReader {
     while (slice.isEmpty()) {
       // Watches hear of a batch just before reads see it; until then the reader repeats the step.
       slice =
-          store.read(
-              view ->
-                  view.revision() < read.fromRevision()
-                      ? null
-                      : execution.proceed(
-                          view, holds.compactedFor(read.fromRevision(), view.compacted())));
+          store.read(view ->
+              view.revision() < read.fromRevision()
+                  ? null
+                  : execution.proceed(
+                      view, holds.compactedFor(read.fromRevision(), view.compacted())));
     }
     return slice.get();
   }

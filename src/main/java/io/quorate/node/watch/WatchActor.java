@@ -140,9 +140,8 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
   /** The behavior of an actor with a new hub. */
   public static Behavior<Command> create(Settings settings, HistoryReader history) {
-    return Behaviors.setup(
-        context ->
-            Behaviors.withTimers(timers -> new WatchActor(context, timers, settings, history)));
+    return Behaviors.setup(context ->
+        Behaviors.withTimers(timers -> new WatchActor(context, timers, settings, history)));
   }
 
   @Override

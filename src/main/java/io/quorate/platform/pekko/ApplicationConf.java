@@ -99,10 +99,8 @@ public final class ApplicationConf {
     ConfigParseOptions mustExist = ConfigParseOptions.defaults().setAllowMissing(false);
     Config file =
         ConfigFactory.parseApplicationReplacement(mustExist)
-            .or(
-                () ->
-                    file("application.conf")
-                        .map(f -> ConfigFactory.parseFile(f.toFile(), mustExist)))
+            .or(() ->
+                file("application.conf").map(f -> ConfigFactory.parseFile(f.toFile(), mustExist)))
             .orElse(ConfigFactory.empty());
     Config settings = ConfigFactory.defaultOverrides().withFallback(file);
     refuseUnknown(file);
@@ -159,10 +157,9 @@ public final class ApplicationConf {
     for (Reserved reserved : RESERVED) {
       for (String path : reserved.paths()) {
         firstSetting(settings, path)
-            .ifPresent(
-                name -> {
-                  throw new ConfigException.Generic(name + " cannot be set: " + reserved.reason());
-                });
+            .ifPresent(name -> {
+              throw new ConfigException.Generic(name + " cannot be set: " + reserved.reason());
+            });
       }
     }
   }

@@ -26,12 +26,11 @@ public final class PekkoVersions {
   public static Optional<String> describe(Exception failure) {
     return Optional.ofNullable(failure.getMessage())
         .filter(text -> failure instanceof IllegalStateException && text.startsWith(REFUSAL))
-        .map(
-            text ->
-                "the Pekko modules on the class path have different versions; import"
-                    + " org.apache.pekko:pekko-bom_2.13, or set -D"
-                    + FAIL_MIXED_VERSIONS
-                    + "=off to accept them: "
-                    + text);
+        .map(text ->
+            "the Pekko modules on the class path have different versions; import"
+                + " org.apache.pekko:pekko-bom_2.13, or set -D"
+                + FAIL_MIXED_VERSIONS
+                + "=off to accept them: "
+                + text);
   }
 }

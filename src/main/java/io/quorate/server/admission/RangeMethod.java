@@ -61,12 +61,11 @@ record RangeMethod(
     @Override
     public ResponseStream stream(Runnable onDrained) {
       ResponseStream out =
-          super.stream(
-              () -> {
-                ranges.remember(id, permit.isNeeded());
-                permit.end();
-                onDrained.run();
-              });
+          super.stream(() -> {
+            ranges.remember(id, permit.isNeeded());
+            permit.end();
+            onDrained.run();
+          });
       return new GatedStream(out, permit);
     }
   }

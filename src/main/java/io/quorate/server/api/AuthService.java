@@ -198,11 +198,10 @@ record AuthService(
   /** Hashes a password, which is expensive, only for those who may set it. */
   private CompletionStage<Bytes> hash(String password) {
     return currentAccess()
-        .thenCompose(
-            access -> {
-              access.auth().checkRoot(access.client());
-              return login.passwords().hash(password);
-            });
+        .thenCompose(access -> {
+          access.auth().checkRoot(access.client());
+          return login.passwords().hash(password);
+        });
   }
 
   // ---- reads
@@ -215,13 +214,12 @@ record AuthService(
   @Override
   public CompletionStage<AuthStatusResponse> authStatus(AuthStatusRequest request) {
     return currentAccess()
-        .thenApply(
-            access ->
-                AuthStatusResponse.newBuilder()
-                    .setHeader(header())
-                    .setEnabled(access.auth().isEnabled())
-                    .setAuthRevision(access.auth().revision())
-                    .build());
+        .thenApply(access ->
+            AuthStatusResponse.newBuilder()
+                .setHeader(header())
+                .setEnabled(access.auth().isEnabled())
+                .setAuthRevision(access.auth().revision())
+                .build());
   }
 
   @Override

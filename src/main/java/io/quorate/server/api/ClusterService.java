@@ -66,25 +66,23 @@ record ClusterService(
     ClusterMember added = new ClusterMember(id, "", urls, List.of(), request.getIsLearner());
     return changes()
         .add(added)
-        .thenApply(
-            changed ->
-                MemberAddResponse.newBuilder()
-                    .setHeader(header())
-                    .setMember(message(added))
-                    .addAllMembers(members(changed))
-                    .build());
+        .thenApply(changed ->
+            MemberAddResponse.newBuilder()
+                .setHeader(header())
+                .setMember(message(added))
+                .addAllMembers(members(changed))
+                .build());
   }
 
   @Override
   public CompletionStage<MemberRemoveResponse> memberRemove(MemberRemoveRequest request) {
     return changes()
         .remove(request.getID())
-        .thenApply(
-            changed ->
-                MemberRemoveResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members(changed))
-                    .build());
+        .thenApply(changed ->
+            MemberRemoveResponse.newBuilder()
+                .setHeader(header())
+                .addAllMembers(members(changed))
+                .build());
   }
 
   @Override
@@ -92,24 +90,22 @@ record ClusterService(
     List<String> urls = validUrls(request.getPeerURLsList());
     return changes()
         .update(request.getID(), urls)
-        .thenApply(
-            changed ->
-                MemberUpdateResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members(changed))
-                    .build());
+        .thenApply(changed ->
+            MemberUpdateResponse.newBuilder()
+                .setHeader(header())
+                .addAllMembers(members(changed))
+                .build());
   }
 
   @Override
   public CompletionStage<MemberPromoteResponse> memberPromote(MemberPromoteRequest request) {
     return changes()
         .promote(request.getID())
-        .thenApply(
-            changed ->
-                MemberPromoteResponse.newBuilder()
-                    .setHeader(header())
-                    .addAllMembers(members(changed))
-                    .build());
+        .thenApply(changed ->
+            MemberPromoteResponse.newBuilder()
+                .setHeader(header())
+                .addAllMembers(members(changed))
+                .build());
   }
 
   @Override
@@ -118,12 +114,11 @@ record ClusterService(
         request.getLinearizable()
             ? requests.readIndex()
             : CompletableFuture.completedFuture(ReadConfirmed.CONFIRMED);
-    return ready.thenApply(
-        confirmed ->
-            MemberListResponse.newBuilder()
-                .setHeader(header())
-                .addAllMembers(state.members().stream().map(ClusterService::message).toList())
-                .build());
+    return ready.thenApply(confirmed ->
+        MemberListResponse.newBuilder()
+            .setHeader(header())
+            .addAllMembers(state.members().stream().map(ClusterService::message).toList())
+            .build());
   }
 
   private MemberChanges changes() {

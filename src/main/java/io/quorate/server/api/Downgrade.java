@@ -40,42 +40,39 @@ final class Downgrade {
     ClusterVersion wanted = ClusterVersion.parse(target);
     return requests
         .readIndex()
-        .thenApply(
-            confirmed -> {
-              ClusterVersions known = versions.get();
-              known.checkDowngrade(wanted);
-              return known.current();
-            });
+        .thenApply(confirmed -> {
+          ClusterVersions known = versions.get();
+          known.checkDowngrade(wanted);
+          return known.current();
+        });
   }
 
   /** Begins a downgrade to {@code target}. */
   CompletionStage<ClusterVersion> enable(Requester requester, String target) {
     return validate(target)
         .thenCompose(valid -> set(requester, Optional.of(ClusterVersion.parse(target))))
-        .whenComplete(
-            (version, failure) -> {
-              if (failure != null) {
-                LOG.atWarn()
-                    .addKeyValue("error", EtcdExceptions.of(failure).text())
-                    .log("reject downgrade request");
-              }
-            });
+        .whenComplete((version, failure) -> {
+          if (failure != null) {
+            LOG.atWarn()
+                .addKeyValue("error", EtcdExceptions.of(failure).text())
+                .log("reject downgrade request");
+          }
+        });
   }
 
   /** Ends the downgrade under way; as in etcd, no error if there is none. */
   CompletionStage<ClusterVersion> cancel(Requester requester) {
     return requests
         .readIndex()
-        .thenCompose(
-            confirmed -> {
-              if (versions.get().downgradeTarget().isPresent()) {
-                return set(requester, Optional.empty());
-              }
-              LOG.atWarn()
-                  .addKeyValue("error", EtcdError.NO_INFLIGHT_DOWNGRADE.text())
-                  .log("failed to cancel downgrade");
-              return CompletableFuture.completedStage(versions.get().current());
-            });
+        .thenCompose(confirmed -> {
+          if (versions.get().downgradeTarget().isPresent()) {
+            return set(requester, Optional.empty());
+          }
+          LOG.atWarn()
+              .addKeyValue("error", EtcdError.NO_INFLIGHT_DOWNGRADE.text())
+              .log("failed to cancel downgrade");
+          return CompletableFuture.completedStage(versions.get().current());
+        });
   }
 
   private CompletionStage<ClusterVersion> set(

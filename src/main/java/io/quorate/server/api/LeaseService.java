@@ -131,22 +131,20 @@ final class LeaseService implements Lease, Renewal {
     StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
     return heap.withRoomFor(1, () -> port.propose(client, command))
         .thenApply(CommandResponse.Granted.class::cast)
-        .thenApply(
-            granted ->
-                LeaseGrantResponse.newBuilder()
-                    .setHeader(header(granted.revision()))
-                    .setID(granted.id())
-                    .setTTL(granted.ttl())
-                    .build());
+        .thenApply(granted ->
+            LeaseGrantResponse.newBuilder()
+                .setHeader(header(granted.revision()))
+                .setID(granted.id())
+                .setTTL(granted.ttl())
+                .build());
   }
 
   @Override
   public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
     return port.propose(
             authenticator.client(context), new StateMachineCommand.LeaseRevoke(request.getID()))
-        .thenApply(
-            revoked ->
-                LeaseRevokeResponse.newBuilder().setHeader(header(revoked.revision())).build());
+        .thenApply(revoked ->
+            LeaseRevokeResponse.newBuilder().setHeader(header(revoked.revision())).build());
   }
 
   /**
@@ -189,11 +187,10 @@ final class LeaseService implements Lease, Renewal {
     return shared
         .quickChecks()
         .take(call, () -> port.checkKeys(id, quickCheck))
-        .exceptionallyCompose(
-            failure ->
-                visited.get() > QUICK_KEYS_MAX
-                    ? shared.keyChecks().take(call, () -> port.checkKeys(id, check))
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            visited.get() > QUICK_KEYS_MAX
+                ? shared.keyChecks().take(call, () -> port.checkKeys(id, check))
+                : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<LeaseKeepAliveResponse> renewPermitted(long id) {
@@ -201,13 +198,12 @@ final class LeaseService implements Lease, Renewal {
     // the lease was renewed at that revision.
     long revision = shared.facts().revision();
     return LeaseActor.renew(shared.actor(), id, true)
-        .thenApply(
-            ttl ->
-                LeaseKeepAliveResponse.newBuilder()
-                    .setHeader(header(revision))
-                    .setID(id)
-                    .setTTL(ttl)
-                    .build());
+        .thenApply(ttl ->
+            LeaseKeepAliveResponse.newBuilder()
+                .setHeader(header(revision))
+                .setID(id)
+                .setTTL(ttl)
+                .build());
   }
 
   @Override
@@ -215,11 +211,10 @@ final class LeaseService implements Lease, Renewal {
     Supplier<CompletionStage<LeaseTimeToLive>> ask =
         () -> LeaseActor.timeToLive(shared.actor(), request.getID(), request.getKeys(), true);
     return (request.getKeys() ? shared.keyLists().take(call, ask) : ask.get())
-        .thenApply(
-            found -> {
-              found.keys().forEach(authenticator.access(context)::readKey);
-              return message(found);
-            });
+        .thenApply(found -> {
+          found.keys().forEach(authenticator.access(context)::readKey);
+          return message(found);
+        });
   }
 
   private LeaseTimeToLiveResponse message(LeaseTimeToLive ttl) {
@@ -242,13 +237,12 @@ final class LeaseService implements Lease, Renewal {
     CompletableFuture<List<Long>> ids = new CompletableFuture<>();
     shared.actor().tell(new LeaseActor.ListIds(ids));
     return ids.thenCompose(this::mayList)
-        .thenApply(
-            leases -> {
-              LeaseLeasesResponse.Builder response =
-                  LeaseLeasesResponse.newBuilder().setHeader(header(shared.facts().revision()));
-              leases.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
-              return response.build();
-            })
+        .thenApply(leases -> {
+          LeaseLeasesResponse.Builder response =
+              LeaseLeasesResponse.newBuilder().setHeader(header(shared.facts().revision()));
+          leases.forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+          return response.build();
+        })
         .whenComplete((response, failure) -> listed.close());
   }
 
@@ -272,14 +266,13 @@ final class LeaseService implements Lease, Renewal {
       return;
     }
     checkKeys(leases.next(), access::readKey)
-        .whenComplete(
-            (done, refusal) -> {
-              if (refusal == null) {
-                readKeys(access, leases, permitted);
-              } else {
-                permitted.completeExceptionally(refusal);
-              }
-            });
+        .whenComplete((done, refusal) -> {
+          if (refusal == null) {
+            readKeys(access, leases, permitted);
+          } else {
+            permitted.completeExceptionally(refusal);
+          }
+        });
   }
 
   private ResponseHeader header(long revision) {

@@ -63,27 +63,25 @@ final class Login {
   private CompletionStage<String> login(AuthenticateRequest request, String host, int tries) {
     AuthState state = auth.get();
     return compare(state, request, host)
-        .thenCompose(
-            right -> {
-              if (!right) {
-                throw EtcdError.AUTH_FAILED.exception();
-              }
-              String prefix = tokens.newPrefix(new AuthInfo(request.getName(), state.revision()));
-              return requests
-                  .propose(new StateMachineCommand.Login(request.getName(), prefix))
-                  .thenCompose(
-                      response -> {
-                        CommandResponse.LoggedIn login = (CommandResponse.LoggedIn) response;
-                        if (login.user().revision() == state.revision()) {
-                          return CompletableFuture.completedStage(
-                              tokens.issue(prefix, login.index(), login.user()));
-                        }
-                        if (tries == TRIES_MAX) {
-                          throw EtcdError.AUTH_OLD_REVISION.exception();
-                        }
-                        return login(request, host, tries + 1);
-                      });
-            });
+        .thenCompose(right -> {
+          if (!right) {
+            throw EtcdError.AUTH_FAILED.exception();
+          }
+          String prefix = tokens.newPrefix(new AuthInfo(request.getName(), state.revision()));
+          return requests
+              .propose(new StateMachineCommand.Login(request.getName(), prefix))
+              .thenCompose(response -> {
+                CommandResponse.LoggedIn login = (CommandResponse.LoggedIn) response;
+                if (login.user().revision() == state.revision()) {
+                  return CompletableFuture.completedStage(
+                      tokens.issue(prefix, login.index(), login.user()));
+                }
+                if (tries == TRIES_MAX) {
+                  throw EtcdError.AUTH_OLD_REVISION.exception();
+                }
+                return login(request, host, tries + 1);
+              });
+        });
   }
 
   /** Whether the password is right; an unknown user takes as long as a wrong password. */

@@ -190,12 +190,11 @@ record MaintenanceService(
         .summary()
         .versions()
         .downgradeTarget()
-        .map(
-            target ->
-                DowngradeInfo.newBuilder()
-                    .setEnabled(true)
-                    .setTargetVersion(target.withPatch())
-                    .build())
+        .map(target ->
+            DowngradeInfo.newBuilder()
+                .setEnabled(true)
+                .setTargetVersion(target.withPatch())
+                .build())
         .orElse(DowngradeInfo.getDefaultInstance());
   }
 
@@ -210,12 +209,8 @@ record MaintenanceService(
           case UNRECOGNIZED ->
               throw new EtcdException(EtcdError.Code.UNKNOWN, "etcdserver: unknown method");
         };
-    return clusterVersion.thenApply(
-        cluster ->
-            DowngradeResponse.newBuilder()
-                .setHeader(header())
-                .setVersion(cluster.toString())
-                .build());
+    return clusterVersion.thenApply(cluster ->
+        DowngradeResponse.newBuilder().setHeader(header()).setVersion(cluster.toString()).build());
   }
 
   /** An alarm in protobuf's text format, which omits zero values. */
@@ -291,13 +286,12 @@ record MaintenanceService(
   public CompletionStage<HashKVResponse> hashKV(HashKVRequest request) {
     return scans
         .take(call, () -> maintenance.hashOfRevision(request.getRevision()))
-        .thenApply(
-            hash ->
-                HashKVResponse.newBuilder()
-                    .setHeader(header())
-                    .setHash(hash.hash())
-                    .setCompactRevision(hash.compactRevision())
-                    .setHashRevision(hash.revision())
-                    .build());
+        .thenApply(hash ->
+            HashKVResponse.newBuilder()
+                .setHeader(header())
+                .setHash(hash.hash())
+                .setCompactRevision(hash.compactRevision())
+                .setHashRevision(hash.revision())
+                .build());
   }
 }

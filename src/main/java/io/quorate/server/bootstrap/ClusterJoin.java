@@ -110,12 +110,11 @@ public final class ClusterJoin {
       throws StartException {
     List<String> others = new ArrayList<>();
     mode.cluster()
-        .forEach(
-            (name, urls) -> {
-              if (!name.equals(mode.name())) {
-                others.addAll(EtcdUrl.texts(urls));
-              }
-            });
+        .forEach((name, urls) -> {
+          if (!name.equals(mode.name())) {
+            others.addAll(EtcdUrl.texts(urls));
+          }
+        });
     ClusterMembers cluster = inquire(others, peers, JOIN_WITHIN, stop);
     ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison(stop));
     if (self.clientUrls().isEmpty() && !mode.lostId().equals(OptionalLong.of(self.id()))) {
@@ -307,10 +306,8 @@ public final class ClusterJoin {
         ClusterMember replacement =
             updated
                 .byPeerUrls(lost.peerUrls())
-                .orElseThrow(
-                    () ->
-                        new StartException(
-                            "the cluster has not added a replacement for this member"));
+                .orElseThrow(() ->
+                    new StartException("the cluster has not added a replacement for this member"));
         return new JoinedMember(
             new MemberIdentity(cluster.id(), replacement.id(), name), updated.members());
       } catch (EtcdException refused) {

@@ -77,9 +77,8 @@ public record StatefulSetPods(String name, int ordinal, List<EtcdUrl> advertised
   public List<EtcdUrl> urls(int of) {
     String own = podName(ordinal);
     return advertised.stream()
-        .map(
-            url ->
-                url.withHostAndPort(podName(of) + url.host().substring(own.length()), url.port()))
+        .map(url ->
+            url.withHostAndPort(podName(of) + url.host().substring(own.length()), url.port()))
         .sorted(EtcdUrl.BY_TEXT)
         .toList();
   }

@@ -122,12 +122,11 @@ final class YamlFile {
   }
 
   private void dropPlaceholders() {
-    PLACEHOLDERS.forEach(
-        (flag, value) -> {
-          if (values.text(flag).equals(value)) {
-            values.remove(flag);
-          }
-        });
+    PLACEHOLDERS.forEach((flag, value) -> {
+      if (values.text(flag).equals(value)) {
+        values.remove(flag);
+      }
+    });
   }
 
   private static byte[] bytes(String path) throws ConfigException {
@@ -241,12 +240,11 @@ final class YamlFile {
       }
     }
     Map<String, String> used = values.given();
-    outside.forEach(
-        (flag, value) -> {
-          if (!value.equals(used.get(flag))) {
-            values.ignore(flag.substring("--".length()));
-          }
-        });
+    outside.forEach((flag, value) -> {
+      if (!value.equals(used.get(flag))) {
+        values.ignore(flag.substring("--".length()));
+      }
+    });
   }
 
   private void dropIfTrue(Flag flag) {

@@ -77,36 +77,33 @@ final class MessagePrinter {
   static MessagePrinter beginResult(MessageType type) {
     MessagePrinter printer = new MessagePrinter();
     printer.isLine = true;
-    printer.write(
-        json -> {
-          json.writeStartObject();
-          json.writeFieldName("result");
-          printer.open(type, 0);
-        });
+    printer.write(json -> {
+      json.writeStartObject();
+      json.writeFieldName("result");
+      printer.open(type, 0);
+    });
     return printer;
   }
 
   /** The document of a refusal. */
   static BodyPart status(GrpcStatus status) {
     MessagePrinter printer = new MessagePrinter();
-    printer.write(
-        json -> {
-          writeStatus(json, status);
-          json.close();
-        });
+    printer.write(json -> {
+      writeStatus(json, status);
+      json.close();
+    });
     return printer.take();
   }
 
   /** The last line of a stream that was refused. */
   static BodyPart error(GrpcStatus status) {
     MessagePrinter printer = new MessagePrinter();
-    printer.write(
-        json -> {
-          json.writeStartObject();
-          json.writeFieldName("error");
-          writeStatus(json, status);
-          endLine(json);
-        });
+    printer.write(json -> {
+      json.writeStartObject();
+      json.writeFieldName("error");
+      writeStatus(json, status);
+      endLine(json);
+    });
     return printer.take();
   }
 
@@ -147,15 +144,14 @@ final class MessagePrinter {
 
   /** Ends the message; returns the rest of its text. */
   BodyPart end() {
-    write(
-        out -> {
-          close();
-          if (isLine) {
-            endLine(out);
-          } else {
-            out.close();
-          }
-        });
+    write(out -> {
+      close();
+      if (isLine) {
+        endLine(out);
+      } else {
+        out.close();
+      }
+    });
     return take();
   }
 

@@ -119,16 +119,15 @@ public final class PasswordHasher implements AutoCloseable {
     CompletionStage<?> turn =
         pause == 0 ? CompletableFuture.completedFuture(true) : threads.run(host, pause, () -> true);
     turn.thenCompose(begun -> compare(username, password, expected, host))
-        .whenComplete(
-            (isRight, failure) -> {
-              if (failure == null && isRight) {
-                synchronized (throttle) {
-                  throttle.succeeded(guesser);
-                }
-              }
-              rememberOnlyIf(failure == null && !isRight, attempts, attempt);
-              complete(answer, isRight, failure);
-            });
+        .whenComplete((isRight, failure) -> {
+          if (failure == null && isRight) {
+            synchronized (throttle) {
+              throttle.succeeded(guesser);
+            }
+          }
+          rememberOnlyIf(failure == null && !isRight, attempts, attempt);
+          complete(answer, isRight, failure);
+        });
     return answer.copy();
   }
 
@@ -143,11 +142,10 @@ public final class PasswordHasher implements AutoCloseable {
     var unused =
         threads
             .run(host, 0, () -> matches(password, hash))
-            .whenComplete(
-                (isRight, failure) -> {
-                  rememberOnlyIf(failure == null && isRight, verifications, login);
-                  complete(answer, isRight, failure);
-                });
+            .whenComplete((isRight, failure) -> {
+              rememberOnlyIf(failure == null && isRight, verifications, login);
+              complete(answer, isRight, failure);
+            });
     return answer;
   }
 

@@ -88,11 +88,10 @@ public final class FileJournal extends AsyncWriteJournal {
   public void postStop() throws Exception {
     if (log != null) {
       SegmentedLog open = log;
-      blocking(
-          () -> {
-            journals.close(open);
-            return done();
-          });
+      blocking(() -> {
+        journals.close(open);
+        return done();
+      });
     }
     super.postStop();
   }
@@ -104,11 +103,10 @@ public final class FileJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long toSequenceNr) {
-    return attempt(
-        () -> {
-          log().deleteTo(persistenceId, toSequenceNr);
-          return done();
-        });
+    return attempt(() -> {
+      log().deleteTo(persistenceId, toSequenceNr);
+      return done();
+    });
   }
 
   @Override

@@ -76,11 +76,10 @@ final class JournalState {
   /** The header for a segment that begins now. */
   synchronized SegmentHeader newHeader(long segment, long previousEnd) {
     List<SegmentHeader.PersistenceIdRow> rows = new ArrayList<>();
-    states.forEach(
-        (persistenceId, state) ->
-            rows.add(
-                new SegmentHeader.PersistenceIdRow(
-                    persistenceId, state.highestSequenceNr, state.deletedTo, state.group)));
+    states.forEach((persistenceId, state) ->
+        rows.add(
+            new SegmentHeader.PersistenceIdRow(
+                persistenceId, state.highestSequenceNr, state.deletedTo, state.group)));
     return new SegmentHeader(segment, previousEnd, rows);
   }
 

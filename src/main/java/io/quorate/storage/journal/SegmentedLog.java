@@ -212,12 +212,11 @@ public final class SegmentedLog implements Closeable {
    */
   public void saveSyncedOffset() {
     if (savingSyncedOffset.compareAndSet(false, true)) {
-      inBackground(
-          () -> {
-            savingSyncedOffset.set(false);
-            writeSyncedOffset();
-            leftovers.removeIf(this::isDeletedNow);
-          });
+      inBackground(() -> {
+        savingSyncedOffset.set(false);
+        writeSyncedOffset();
+        leftovers.removeIf(this::isDeletedNow);
+      });
     }
   }
 

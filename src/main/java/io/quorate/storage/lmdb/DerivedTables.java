@@ -167,23 +167,20 @@ public final class DerivedTables {
     int[] removed = {0};
     do {
       removed[0] = 0;
-      generation.write(
-          txn -> {
-            // The key itself may be damaged, so that only the cursor finds its row.
-            try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
-              for (boolean at = cursor.first();
-                  at && removed[0] < BATCH_ROWS_MAX;
-                  at = cursor.next()) {
-                try {
-                  LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
-                  decoder.accept(cursor.key(), cursor.val());
-                } catch (CorruptStoreException e) {
-                  cursor.delete();
-                  removed[0]++;
-                }
-              }
+      generation.write(txn -> {
+        // The key itself may be damaged, so that only the cursor finds its row.
+        try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
+          for (boolean at = cursor.first(); at && removed[0] < BATCH_ROWS_MAX; at = cursor.next()) {
+            try {
+              LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
+              decoder.accept(cursor.key(), cursor.val());
+            } catch (CorruptStoreException e) {
+              cursor.delete();
+              removed[0]++;
             }
-          });
+          }
+        }
+      });
       written += removed[0];
     } while (removed[0] == BATCH_ROWS_MAX);
   }
@@ -254,10 +251,9 @@ public final class DerivedTables {
 
   private <T> void write(List<T> batch, BiConsumer<Txn<ByteBuffer>, T> change) {
     if (!batch.isEmpty()) {
-      generation.write(
-          txn -> {
-            batch.forEach(each -> change.accept(txn, each));
-          });
+      generation.write(txn -> {
+        batch.forEach(each -> change.accept(txn, each));
+      });
       written += batch.size();
     }
   }

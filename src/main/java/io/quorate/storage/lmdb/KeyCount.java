@@ -62,13 +62,12 @@ record KeyCount(long keys, Revision last, @Nullable Bytes uncounted) {
   KeyCount plus(Memtable memtable) {
     long[] sum = {keys};
     Revision[] reached = {last};
-    memtable.forEachRevision(
-        row -> {
-          if (uncounted == null || row.key().compareTo(uncounted) < 0) {
-            sum[0] += row.keysAdded();
-          }
-          reached[0] = row.revision();
-        });
+    memtable.forEachRevision(row -> {
+      if (uncounted == null || row.key().compareTo(uncounted) < 0) {
+        sum[0] += row.keysAdded();
+      }
+      reached[0] = row.revision();
+    });
     return new KeyCount(sum[0], reached[0], uncounted);
   }
 

@@ -199,10 +199,9 @@ public final class LmdbStore implements AutoCloseable {
 
   /** Forgets the number of keys, durably, before they change without a new revision. */
   void forgetKeyCount() {
-    current.write(
-        txn -> {
-          new LmdbWriter(current).putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, null);
-        });
+    current.write(txn -> {
+      new LmdbWriter(current).putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, null);
+    });
     keyCount = new KeyCount(0, keyCount.last(), Bytes.EMPTY);
   }
 
@@ -335,17 +334,16 @@ public final class LmdbStore implements AutoCloseable {
     try (DiskView view = openView()) {
       view.scan(SystemTable.MEMBER, Bytes.EMPTY, (key, value) -> members.add(key));
     }
-    into.write(
-        txn -> {
-          members.forEach(member -> writer.putTable(txn, SystemTable.MEMBER, member, null));
-          writer.putMemtable(txn, memtable, ValuePieces.Rule.NEVER);
-          writer.putState(txn, state);
-          writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, keyCount.rowFor(state));
-          // This store was not installed from a leader's snapshot, even if the one that it is a
-          // copy of
-          // was.
-          writer.putTable(txn, SystemTable.META, MetaRows.INSTALLED, null);
-        });
+    into.write(txn -> {
+      members.forEach(member -> writer.putTable(txn, SystemTable.MEMBER, member, null));
+      writer.putMemtable(txn, memtable, ValuePieces.Rule.NEVER);
+      writer.putState(txn, state);
+      writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, keyCount.rowFor(state));
+      // This store was not installed from a leader's snapshot, even if the one that it is a
+      // copy of
+      // was.
+      writer.putTable(txn, SystemTable.META, MetaRows.INSTALLED, null);
+    });
     meta = state;
     installedIndex = 0;
   }
@@ -356,10 +354,9 @@ public final class LmdbStore implements AutoCloseable {
    */
   public void detachFromLog() {
     long applied = Objects.requireNonNull(meta, "the store has no checkpoint").appliedIndex();
-    current.write(
-        txn -> {
-          new LmdbWriter(current).putMeta(txn, MetaRows.INSTALLED, Bytes.ofLong(applied));
-        });
+    current.write(txn -> {
+      new LmdbWriter(current).putMeta(txn, MetaRows.INSTALLED, Bytes.ofLong(applied));
+    });
     installedIndex = applied;
   }
 

@@ -44,14 +44,13 @@ final class LmdbWriter {
       memtable.forEachKey(row -> putKey(txn, cursor, row));
     }
     try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
-      memtable.forEachRevision(
-          row -> {
-            if (row.kv().value().size() > wholeBytesMax && !LmdbKeys.isLong(row.key())) {
-              putRevisionInPieces(txn, cursor, row);
-            } else {
-              putRevision(cursor, row);
-            }
-          });
+      memtable.forEachRevision(row -> {
+        if (row.kv().value().size() > wholeBytesMax && !LmdbKeys.isLong(row.key())) {
+          putRevisionInPieces(txn, cursor, row);
+        } else {
+          putRevision(cursor, row);
+        }
+      });
     }
     for (SystemTable table : SystemTable.values()) {
       memtable.changes(table).forEach((key, value) -> putTable(txn, table, key, value));
@@ -190,10 +189,9 @@ final class LmdbWriter {
     while (copyNewRows(source, CATCH_UP_BYTES_MAX)) {
       // Each transaction copies some rows.
     }
-    generation.write(
-        txn -> {
-          generation.systemTables().drop(txn, false);
-        });
+    generation.write(txn -> {
+      generation.systemTables().drop(txn, false);
+    });
     for (SystemTable table : SystemTable.values()) {
       Bytes from = Bytes.EMPTY;
       while (from != null) {
@@ -206,21 +204,20 @@ final class LmdbWriter {
   private @Nullable Bytes copyTable(LmdbView source, SystemTable table, Bytes from) {
     List<Bytes> next = new ArrayList<>(1);
     long[] bytes = {0};
-    generation.write(
-        txn -> {
-          source.scanFrom(
-              table,
-              from,
-              (key, value) -> {
-                if (bytes[0] >= CATCH_UP_BYTES_MAX) {
-                  next.add(key);
-                  return false;
-                }
-                putTable(txn, table, key, value);
-                bytes[0] += (long) key.size() + value.size();
-                return true;
-              });
-        });
+    generation.write(txn -> {
+      source.scanFrom(
+          table,
+          from,
+          (key, value) -> {
+            if (bytes[0] >= CATCH_UP_BYTES_MAX) {
+              next.add(key);
+              return false;
+            }
+            putTable(txn, table, key, value);
+            bytes[0] += (long) key.size() + value.size();
+            return true;
+          });
+    });
     return next.isEmpty() ? null : next.get(0);
   }
 
@@ -232,18 +229,17 @@ final class LmdbWriter {
   boolean copyNewRows(LmdbView source, long bytesMax) {
     try (DiskView.RevisionCursor rows = source.revisions(lastRevision().next())) {
       boolean[] more = {rows.next()};
-      generation.write(
-          txn -> {
-            try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
-                Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
-              for (long bytes = 0; more[0] && bytes < bytesMax; more[0] = rows.next()) {
-                RevisionRow row = rows.row();
-                putKey(txn, keyCursor, row);
-                putRevision(revCursor, row);
-                bytes += row.countedBytes();
-              }
-            }
-          });
+      generation.write(txn -> {
+        try (Cursor<ByteBuffer> keyCursor = generation.keys().openCursor(txn);
+            Cursor<ByteBuffer> revCursor = generation.revs().openCursor(txn)) {
+          for (long bytes = 0; more[0] && bytes < bytesMax; more[0] = rows.next()) {
+            RevisionRow row = rows.row();
+            putKey(txn, keyCursor, row);
+            putRevision(revCursor, row);
+            bytes += row.countedBytes();
+          }
+        }
+      });
       return more[0];
     }
   }

@@ -110,11 +110,8 @@ public final class NativeLibraries {
    */
   public static synchronized List<String> jvmOptions() {
     return System.getProperties().stringPropertyNames().stream()
-        .filter(
-            name ->
-                name.equals("java.io.tmpdir")
-                    || name.equals(INSTALLED)
-                    || name.startsWith("lmdbjava."))
+        .filter(name ->
+            name.equals("java.io.tmpdir") || name.equals(INSTALLED) || name.startsWith("lmdbjava."))
         .map(name -> "-D" + name + "=" + System.getProperty(name))
         .toList();
   }

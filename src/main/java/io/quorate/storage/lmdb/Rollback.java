@@ -65,18 +65,17 @@ final class Rollback {
   /** Removes some rows in one synced transaction; returns what is left of {@code diskBytes}. */
   private long step(StoreMeta state, long diskBytes) {
     long[] removedBytes = {0};
-    generation.write(
-        txn -> {
-          LmdbView view = new LmdbView(generation, txn);
-          for (RevisionRow row = last(view);
-              row != null && row.main() > state.revision() && removedBytes[0] < STEP_BYTES_MAX;
-              row = last(view)) {
-            undo(txn, row, superseded(view, row));
-            removedBytes[0] += row.countedBytes();
-          }
-          writer.putState(txn, state);
-          writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(diskBytes - removedBytes[0]));
-        });
+    generation.write(txn -> {
+      LmdbView view = new LmdbView(generation, txn);
+      for (RevisionRow row = last(view);
+          row != null && row.main() > state.revision() && removedBytes[0] < STEP_BYTES_MAX;
+          row = last(view)) {
+        undo(txn, row, superseded(view, row));
+        removedBytes[0] += row.countedBytes();
+      }
+      writer.putState(txn, state);
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(diskBytes - removedBytes[0]));
+    });
     return diskBytes - removedBytes[0];
   }
 

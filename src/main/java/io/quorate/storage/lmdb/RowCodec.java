@@ -48,10 +48,9 @@ final class RowCodec {
 
   /** A codec that reads no values in pieces. */
   RowCodec() {
-    this(
-        (revision, valueBytes) -> {
-          throw new CorruptStoreException("revision " + revision + " must not be in pieces");
-        });
+    this((revision, valueBytes) -> {
+      throw new CorruptStoreException("revision " + revision + " must not be in pieces");
+    });
   }
 
   RowCodec(Pieces pieces) {

@@ -53,25 +53,23 @@ final class SnapshotStatusReader implements AutoCloseable {
   }
 
   SnapshotFile.SnapshotStatus status(LongConsumer progress) throws BadSnapshotException {
-    return read(
-        (state, view) -> {
-          long hash = hash(progress);
-          ChecksumVerifier.rows(generation, view, Bookmark.of(at -> {}));
-          return new SnapshotFile.SnapshotStatus(
-              hash, state.revision(), countKeys(view), bytes, ClusterVersion.SUPPORTED.withPatch());
-        });
+    return read((state, view) -> {
+      long hash = hash(progress);
+      ChecksumVerifier.rows(generation, view, Bookmark.of(at -> {}));
+      return new SnapshotFile.SnapshotStatus(
+          hash, state.revision(), countKeys(view), bytes, ClusterVersion.SUPPORTED.withPatch());
+    });
   }
 
   /** Verifies the checksum of every row, and returns the newest revision. */
   long verifyRows(LongConsumer progress) throws BadSnapshotException {
-    return read(
-        (state, view) -> {
-          ChecksumVerifier.rows(
-              generation,
-              view,
-              Bookmark.of(at -> progress.accept(at.shareOf(bytes, ChecksumVerifier.SCANS))));
-          return state.revision();
-        });
+    return read((state, view) -> {
+      ChecksumVerifier.rows(
+          generation,
+          view,
+          Bookmark.of(at -> progress.accept(at.shareOf(bytes, ChecksumVerifier.SCANS))));
+      return state.revision();
+    });
   }
 
   /** What {@code reader} returns for the metadata and the rows. */

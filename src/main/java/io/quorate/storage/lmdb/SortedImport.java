@@ -136,14 +136,13 @@ public final class SortedImport {
     long meanBytes = workedBytes / Math.max(1, rows);
     hasMore = sorted.next();
     while (hasMore) {
-      commit(
-          txn -> {
-            try (Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn)) {
-              while (hasMore && batchBytes < BATCH_BYTES_MAX) {
-                appendKey(cursor, sorted, links, meanBytes);
-              }
-            }
-          });
+      commit(txn -> {
+        try (Cursor<ByteBuffer> cursor = generation.keys().openCursor(txn)) {
+          while (hasMore && batchBytes < BATCH_BYTES_MAX) {
+            appendKey(cursor, sorted, links, meanBytes);
+          }
+        }
+      });
     }
   }
 
@@ -176,17 +175,16 @@ public final class SortedImport {
 
   private void writeRevisions(History history, RowSorter.SortedRows links) throws IOException {
     hasMore = links.next();
-    history.read(
-        (kv, sub) -> {
-          Revision previous = previous(new Revision(kv.modRevision(), sub), links);
-          RevisionRow row = new RevisionRow(kv, sub, previous);
-          batch.add(row);
-          batchBytes += row.countedBytes();
-          if (batchBytes >= BATCH_BYTES_MAX) {
-            commit(this::appendRevisions);
-          }
-          advance(row.countedBytes() - RevisionRow.OVERHEAD_BYTES);
-        });
+    history.read((kv, sub) -> {
+      Revision previous = previous(new Revision(kv.modRevision(), sub), links);
+      RevisionRow row = new RevisionRow(kv, sub, previous);
+      batch.add(row);
+      batchBytes += row.countedBytes();
+      if (batchBytes >= BATCH_BYTES_MAX) {
+        commit(this::appendRevisions);
+      }
+      advance(row.countedBytes() - RevisionRow.OVERHEAD_BYTES);
+    });
     commit(this::appendRevisions);
   }
 

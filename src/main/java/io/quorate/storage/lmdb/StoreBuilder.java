@@ -103,13 +103,11 @@ public final class StoreBuilder implements AutoCloseable {
    *     io.quorate.core.mvcc.KvStore#NEVER_COMPACTED}
    */
   public void finish(StoreMeta state, long finished) throws IOException {
-    write(
-        txn -> {
-          writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(countedBytes));
-          writer.putMeta(
-              txn, MetaRows.COMPACTION, CompactionProgress.finishedAt(finished).encode());
-          writer.putState(txn, state);
-        });
+    write(txn -> {
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(countedBytes));
+      writer.putMeta(txn, MetaRows.COMPACTION, CompactionProgress.finishedAt(finished).encode());
+      writer.putState(txn, state);
+    });
     try {
       generation.env().sync(true);
     } catch (LmdbException e) {

@@ -110,14 +110,13 @@ public final class StoreCopy implements AutoCloseable {
 
   private void copy(Cursor<ByteBuffer> from, Table into) {
     boolean[] more = {true};
-    target.write(
-        txn -> {
-          try (Cursor<ByteBuffer> to = into.to().openCursor(txn)) {
-            for (long bytes = 0; more[0] && bytes < STEP_BYTES; more[0] = advance(from, into)) {
-              bytes += copyRow(from, into, to);
-            }
-          }
-        });
+    target.write(txn -> {
+      try (Cursor<ByteBuffer> to = into.to().openCursor(txn)) {
+        for (long bytes = 0; more[0] && bytes < STEP_BYTES; more[0] = advance(from, into)) {
+          bytes += copyRow(from, into, to);
+        }
+      }
+    });
     catchUpStepsLeft++;
     if (!more[0]) {
       endTable();

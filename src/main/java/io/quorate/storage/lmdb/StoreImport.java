@@ -80,12 +80,11 @@ public final class StoreImport implements AutoCloseable {
     try {
       // The snapshot brings the system tables again, and the present ones may be obsolete. The keys
       // follow from the rows.
-      generation.write(
-          txn -> {
-            generation.systemTables().drop(txn, false);
-            generation.keys().drop(txn, false);
-            generation.longKeys().drop(txn, false);
-          });
+      generation.write(txn -> {
+        generation.systemTables().drop(txn, false);
+        generation.keys().drop(txn, false);
+        generation.longKeys().drop(txn, false);
+      });
       this.sorter = new RowSorter(dir);
     } catch (IOException | RuntimeException e) {
       generation.release();
@@ -131,11 +130,10 @@ public final class StoreImport implements AutoCloseable {
           obsolete.add(row.revision());
         }
       }
-      write(
-          txn -> {
-            writer.sortKeys(txn, kept, sorter);
-            writer.removeRevisions(txn, obsolete);
-          });
+      write(txn -> {
+        writer.sortKeys(txn, kept, sorter);
+        writer.removeRevisions(txn, obsolete);
+      });
     }
     Check.that(left.isEmpty(), "row %s is not there", left.peek());
   }
@@ -178,17 +176,16 @@ public final class StoreImport implements AutoCloseable {
   /** Adds rows of a system table. */
   public synchronized void add(SystemTable table, List<TableRow> entries) {
     checkOpen();
-    write(
-        txn -> {
-          for (TableRow entry : entries) {
-            writer.putTable(txn, table, entry.key(), entry.value());
-            if (table == SystemTable.META && entry.key().equals(MetaRows.STATE)) {
-              meta = StoreMeta.decode(entry.value());
-            } else if (table == SystemTable.META && entry.key().equals(MetaRows.DISK_BYTES)) {
-              totalBytes = entry.value().longAt(0);
-            }
-          }
-        });
+    write(txn -> {
+      for (TableRow entry : entries) {
+        writer.putTable(txn, table, entry.key(), entry.value());
+        if (table == SystemTable.META && entry.key().equals(MetaRows.STATE)) {
+          meta = StoreMeta.decode(entry.value());
+        } else if (table == SystemTable.META && entry.key().equals(MetaRows.DISK_BYTES)) {
+          totalBytes = entry.value().longAt(0);
+        }
+      }
+    });
   }
 
   /**
@@ -200,11 +197,10 @@ public final class StoreImport implements AutoCloseable {
   public record TableRow(Bytes key, Bytes value) {}
 
   private void flush() {
-    write(
-        txn -> {
-          writer.appendRevisions(txn, batch);
-          writer.sortKeys(txn, batch, sorter);
-        });
+    write(txn -> {
+      writer.appendRevisions(txn, batch);
+      writer.sortKeys(txn, batch, sorter);
+    });
     batch.clear();
     batchBytes = 0;
   }
@@ -219,12 +215,11 @@ public final class StoreImport implements AutoCloseable {
       flush();
     }
     boolean[] more = {false};
-    write(
-        txn -> {
-          RowSorter.SortedRows from = sorted == null ? sorter.sorted() : sorted;
-          sorted = from;
-          more[0] = writer.appendKeys(txn, from, BATCH_BYTES_MAX);
-        });
+    write(txn -> {
+      RowSorter.SortedRows from = sorted == null ? sorter.sorted() : sorted;
+      sorted = from;
+      more[0] = writer.appendKeys(txn, from, BATCH_BYTES_MAX);
+    });
     return more[0];
   }
 

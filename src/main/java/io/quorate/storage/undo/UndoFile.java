@@ -113,9 +113,8 @@ public record UndoFile(
     if (format != FormatVersions.UNDO) {
       out.putVarLong(span.evicted().size());
       span.evicted()
-          .forEach(
-              (prefix, last) ->
-                  out.putBytes(prefix).putVarLong(last.revision()).putVarLong(last.deletion()));
+          .forEach((prefix, last) ->
+              out.putBytes(prefix).putVarLong(last.revision()).putVarLong(last.deletion()));
     }
     span.excluded().forEach(out::putBytes);
     return out.toBytes();

@@ -201,11 +201,10 @@ public final class Backup {
     // A run that fails counts as well, since the target may be full.
     record(pending);
     List<BackupPart> own = new ArrayList<>();
-    target.announceTo(
-        part -> {
-          own.add(part);
-          record(pending.with(own));
-        });
+    target.announceTo(part -> {
+      own.add(part);
+      record(pending.with(own));
+    });
     return runOrMakeRoom(
         expiry, pending.policy(files.listing(), id, clock.instant(), baseEvery), id);
   }

@@ -102,9 +102,8 @@ final class ChainReplay {
     }
     write(reader);
     keys =
-        keys.map(
-            start ->
-                HistoryProof.of(history.view(), part.after(), start, history.revision()).end());
+        keys.map(start ->
+            HistoryProof.of(history.view(), part.after(), start, history.revision()).end());
     if (part.revision() <= point.revision() && !head.map(PartHead::end).equals(keys)) {
       throw differs(part);
     }

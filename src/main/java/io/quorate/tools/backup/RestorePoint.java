@@ -44,9 +44,8 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
     // An older chain may have another history under the revisions that a newer one has lost.
     Chain chain =
         chains.stream()
-            .filter(
-                one ->
-                    one.contains(revision) || (one.gap().isPresent() && revision > one.revision()))
+            .filter(one ->
+                one.contains(revision) || (one.gap().isPresent() && revision > one.revision()))
             .reduce((older, newer) -> newer)
             .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
     if (!chain.contains(revision)) {
@@ -75,9 +74,8 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
         chains.stream()
             .filter(one -> !one.base().time().isAfter(moment))
             .reduce((older, newer) -> newer)
-            .orElseThrow(
-                () ->
-                    new BackupException("the first backup is from " + first + ", after " + moment));
+            .orElseThrow(() ->
+                new BackupException("the first backup is from " + first + ", after " + moment));
     Instant now = Collections.max(List.of(Instant.now(), end(chains)));
     TimeSearch times = new TimeSearch(moment.getEpochSecond(), now.getEpochSecond());
     BackupPart before = chain.base();

@@ -102,9 +102,8 @@ public final class BenchMain extends Benchmark {
     line.setErr(err);
     line.setUsageHelpWidth(HELP_COLUMNS);
     line.setParameterExceptionHandler((e, given) -> refuse(err, e.getMessage(), USAGE));
-    line.setExecutionExceptionHandler(
-        (e, command, parsed) ->
-            refuse(err, e.getMessage(), e instanceof IllegalArgumentException ? USAGE : FAILED));
+    line.setExecutionExceptionHandler((e, command, parsed) ->
+        refuse(err, e.getMessage(), e instanceof IllegalArgumentException ? USAGE : FAILED));
     return CommandRunner.execute(line, args);
   }
 

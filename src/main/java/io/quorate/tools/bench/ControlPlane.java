@@ -180,13 +180,12 @@ final class ControlPlane implements AutoCloseable {
     }
     var unused =
         call.send(turn, dueNanos)
-            .whenComplete(
-                (answer, error) -> {
-                  room.release();
-                  if (error != null && !isTolerated.test(error)) {
-                    failure.complete(String.valueOf(error.getMessage()));
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              room.release();
+              if (error != null && !isTolerated.test(error)) {
+                failure.complete(String.valueOf(error.getMessage()));
+              }
+            });
   }
 
   private static CompletionStage<?> timed(Latencies into, long dueNanos, CompletionStage<?> call) {
@@ -243,18 +242,17 @@ final class ControlPlane implements AutoCloseable {
 
   private CompletionStage<?> list(int turn, RangeRequest.Builder rest) {
     return call(turn, RpcMethods.RANGE, rest.setLimit(LIST_PAGE_KEYS).build())
-        .thenCompose(
-            page -> {
-              if (!page.getMore()) {
-                return CompletableFuture.completedFuture(true);
-              }
-              ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
-              rest.setKey(last.concat(ByteString.copyFrom(new byte[1])));
-              if (rest.getRevision() == 0) {
-                rest.setRevision(page.getHeader().getRevision());
-              }
-              return list(turn, rest).thenApply(done -> true);
-            });
+        .thenCompose(page -> {
+          if (!page.getMore()) {
+            return CompletableFuture.completedFuture(true);
+          }
+          ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
+          rest.setKey(last.concat(ByteString.copyFrom(new byte[1])));
+          if (rest.getRevision() == 0) {
+            rest.setRevision(page.getHeader().getRevision());
+          }
+          return list(turn, rest).thenApply(done -> true);
+        });
   }
 
   private CompletionStage<?> grant() {

@@ -91,12 +91,11 @@ final class FanOut implements Load {
               .of(put)
               .channel()
               .call(RpcMethods.PUT, request, Function.identity())
-              .whenComplete(
-                  (answer, failure) -> {
-                    if (failure != null) {
-                      ended.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((answer, failure) -> {
+                if (failure != null) {
+                  ended.completeExceptionally(failure);
+                }
+              });
     }
 
     void received(Connection connection, Event event) {

@@ -80,11 +80,10 @@ final class GreedyClient implements AutoCloseable {
       PutRequest put = PutRequest.newBuilder().setKey(key).setValue(VALUE).build();
       return channel
           .call(RpcMethods.PUT, put, answer -> answer.getHeader().getRevision())
-          .thenCompose(
-              revision ->
-                  written.incrementAndGet() % VALUES_PER_COMPACTION == 0
-                      ? compact(channel, revision)
-                      : CompletableFuture.completedFuture(null));
+          .thenCompose(revision ->
+              written.incrementAndGet() % VALUES_PER_COMPACTION == 0
+                  ? compact(channel, revision)
+                  : CompletableFuture.completedFuture(null));
     };
   }
 
@@ -119,13 +118,12 @@ final class GreedyClient implements AutoCloseable {
     var unused =
         action
             .repeat(channel)
-            .whenComplete(
-                (answer, failure) -> {
-                  began.complete(true);
-                  if (!isClosed) {
-                    channel.schedule(failure == null ? 0 : RETRY_MILLIS, this::repeat);
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              began.complete(true);
+              if (!isClosed) {
+                channel.schedule(failure == null ? 0 : RETRY_MILLIS, this::repeat);
+              }
+            });
   }
 
   @Override

@@ -91,15 +91,14 @@ final class LargeStore implements AutoCloseable {
     int perTxn = Math.max(1, Math.min(Math.min(keys, TXN_PUTS_MAX), TXN_BYTES_MAX / valueBytes));
     AtomicLong next = new AtomicLong();
     Load txns =
-        Loads.calls(
-            to -> {
-              long first = next.getAndAdd(perTxn);
-              List<PutRequest> puts =
-                  LongStream.range(first, Math.min(total, first + perTxn))
-                      .mapToObj(i -> put(i * SCATTERED % keys))
-                      .toList();
-              return to.call(RpcMethods.TXN, Loads.txn(puts), Function.identity());
-            });
+        Loads.calls(to -> {
+          long first = next.getAndAdd(perTxn);
+          List<PutRequest> puts =
+              LongStream.range(first, Math.min(total, first + perTxn))
+                  .mapToObj(i -> put(i * SCATTERED % keys))
+                  .toList();
+          return to.call(RpcMethods.TXN, Loads.txn(puts), Function.identity());
+        });
     txns.run(connections, LOADERS, (int) ((total + perTxn - 1) / perTxn), collector);
   }
 
@@ -241,12 +240,11 @@ final class LargeStore implements AutoCloseable {
     cluster.launch(member);
     cluster.awaitListening(member, collector);
     try (GrpcChannel behind = open(member)) {
-      Scenario.poll(
-          () -> {
-            long newest = revision(channel);
-            Scenario.sleep(CAUGHT_UP_WITHIN);
-            return revision(behind) >= newest;
-          });
+      Scenario.poll(() -> {
+        long newest = revision(channel);
+        Scenario.sleep(CAUGHT_UP_WITHIN);
+        return revision(behind) >= newest;
+      });
     }
   }
 

@@ -53,12 +53,11 @@ final class Loads {
 
   /** Each client writes keys in their order, and begins with the first one. */
   static Load sequentialPuts() {
-    return new ClosedLoop(
-        connection -> {
-          AtomicLong next = new AtomicLong();
-          GrpcChannel channel = connection.channel();
-          return read(channel).thenApply(ready -> () -> put(channel, next.getAndIncrement()));
-        });
+    return new ClosedLoop(connection -> {
+      AtomicLong next = new AtomicLong();
+      GrpcChannel channel = connection.channel();
+      return read(channel).thenApply(ready -> () -> put(channel, next.getAndIncrement()));
+    });
   }
 
   /** Writes a random key. */
@@ -78,13 +77,11 @@ final class Loads {
 
   /** Writes {@code count} keys, which follow a random one, in a transaction. */
   static Load txns(int count) {
-    return calls(
-        channel -> {
-          long first = randomKey();
-          List<PutRequest> puts =
-              LongStream.range(first, first + count).mapToObj(Loads::put).toList();
-          return channel.call(RpcMethods.TXN, txn(puts), Function.identity());
-        });
+    return calls(channel -> {
+      long first = randomKey();
+      List<PutRequest> puts = LongStream.range(first, first + count).mapToObj(Loads::put).toList();
+      return channel.call(RpcMethods.TXN, txn(puts), Function.identity());
+    });
   }
 
   /** Reads the same key. */
@@ -119,40 +116,34 @@ final class Loads {
   /** Each client renews a lease of its own. */
   static Load renewals() {
     LeaseGrantRequest grant = LeaseGrantRequest.newBuilder().setTTL(LEASE_SECONDS).build();
-    return new ClosedLoop(
-        connection -> {
-          GrpcChannel channel = connection.channel();
-          return channel.call(
-              RpcMethods.LEASE_GRANT,
-              grant,
-              granted -> {
-                LeaseKeepAliveRequest renewal =
-                    LeaseKeepAliveRequest.newBuilder().setID(granted.getID()).build();
-                return () ->
-                    channel.call(RpcMethods.LEASE_KEEP_ALIVE, renewal, Function.identity());
-              });
-        });
+    return new ClosedLoop(connection -> {
+      GrpcChannel channel = connection.channel();
+      return channel.call(
+          RpcMethods.LEASE_GRANT,
+          grant,
+          granted -> {
+            LeaseKeepAliveRequest renewal =
+                LeaseKeepAliveRequest.newBuilder().setID(granted.getID()).build();
+            return () -> channel.call(RpcMethods.LEASE_KEEP_ALIVE, renewal, Function.identity());
+          });
+    });
   }
 
   /** Opens a new connection, reads a key there, and closes the connection. */
   static Load connects() {
-    return new ClosedLoop(
-        connection ->
-            read(connection.channel())
-                .thenApply(
-                    ready ->
-                        () -> {
-                          GrpcChannel opened =
-                              connection.channel().openSibling(connection.settings());
-                          return read(opened).whenComplete((answer, failure) -> opened.close());
-                        }));
+    return new ClosedLoop(connection ->
+        read(connection.channel())
+            .thenApply(ready ->
+                () -> {
+                  GrpcChannel opened = connection.channel().openSibling(connection.settings());
+                  return read(opened).whenComplete((answer, failure) -> opened.close());
+                }));
   }
 
   /** Each client sends the same kind of requests, once it is connected. */
   static Load calls(Function<GrpcChannel, CompletionStage<?>> send) {
-    return new ClosedLoop(
-        connection ->
-            read(connection.channel()).thenApply(ready -> () -> send.apply(connection.channel())));
+    return new ClosedLoop(connection ->
+        read(connection.channel()).thenApply(ready -> () -> send.apply(connection.channel())));
   }
 
   /** Writes the keys for reads. */

@@ -76,9 +76,8 @@ record Results(
   List<String> slowerThan(double share) {
     return rows.stream()
         .filter(row -> isComparison() && !row.servers().get(0).isUnstable())
-        .filter(
-            row ->
-                row.servers().get(1).median().rate() < share * row.servers().get(0).median().rate())
+        .filter(row ->
+            row.servers().get(1).median().rate() < share * row.servers().get(0).median().rate())
         .map(Row::name)
         .toList();
   }

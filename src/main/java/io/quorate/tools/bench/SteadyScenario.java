@@ -96,18 +96,15 @@ final class SteadyScenario extends Scenario {
     Map<String, Double> figures = new LinkedHashMap<>();
     plane
         .latencies()
-        .forEach(
-            (name, recorder) -> {
-              Histogram window = recorder.getIntervalHistogram();
-              for (int percentile : List.of(50, 99)) {
-                // Nothing was answered, which must not pass for no latency.
-                double nanos =
-                    window.getTotalCount() == 0
-                        ? Double.NaN
-                        : window.getValueAtPercentile(percentile);
-                figures.put("p%d of %s, ms".formatted(percentile, name), nanos / 1e6);
-              }
-            });
+        .forEach((name, recorder) -> {
+          Histogram window = recorder.getIntervalHistogram();
+          for (int percentile : List.of(50, 99)) {
+            // Nothing was answered, which must not pass for no latency.
+            double nanos =
+                window.getTotalCount() == 0 ? Double.NaN : window.getValueAtPercentile(percentile);
+            figures.put("p%d of %s, ms".formatted(percentile, name), nanos / 1e6);
+          }
+        });
     figures.put("CPU, % of a core", (cluster.cpuSeconds() - cpu) * 100 / seconds);
     figures.put("anonymous memory, MiB", cluster.anonymousMebibytes());
     return figures;

@@ -64,11 +64,10 @@ final class SteadyWriter implements AutoCloseable {
         var unused =
             write
                 .apply(channel)
-                .whenComplete(
-                    (answer, failure) -> {
-                      room.release();
-                      onAnswer(begin, failure == null);
-                    });
+                .whenComplete((answer, failure) -> {
+                  room.release();
+                  onAnswer(begin, failure == null);
+                });
       }
     } catch (InterruptedException closed) {
       // The writer is closed.

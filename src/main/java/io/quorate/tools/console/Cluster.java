@@ -115,12 +115,11 @@ final class Cluster implements AutoCloseable {
 
   /** Closes the connections of {@link #at} to all other endpoints. */
   synchronized void retain(List<Endpoint> endpoints) {
-    members.forEach(
-        (endpoint, link) -> {
-          if (!endpoints.contains(endpoint)) {
-            link.channel().close();
-          }
-        });
+    members.forEach((endpoint, link) -> {
+      if (!endpoints.contains(endpoint)) {
+        link.channel().close();
+      }
+    });
     members.keySet().retainAll(endpoints);
   }
 

@@ -82,11 +82,10 @@ final class KeyWrites {
     boolean creates = request.integer("modRevision") == 0;
     String why =
         current
-            .map(
-                kv ->
-                    creates
-                        ? "the key already exists"
-                        : "the key was changed at revision " + kv.getModRevision())
+            .map(kv ->
+                creates
+                    ? "the key already exists"
+                    : "the key was changed at revision " + kv.getModRevision())
             .orElse("the key was deleted");
     Failure lost = new Failure(Code.CONFLICT, why + ", so nothing was written");
     Json json = new Json().object("error", lost.json());

@@ -21,12 +21,11 @@ final class LatestScan {
   /** Interrupts the previous scan, whose caller gets a {@link Failure}, and waits for this one. */
   Json run(Supplier<Json> scan) {
     Workers.Result<?, Json> result = start(scan);
-    return result.orElse(
-        failure -> {
-          throw result.answer().isCancelled()
-              ? new Failure(Code.FAILED, "a later scan of this console has replaced this one")
-              : failure;
-        });
+    return result.orElse(failure -> {
+      throw result.answer().isCancelled()
+          ? new Failure(Code.FAILED, "a later scan of this console has replaced this one")
+          : failure;
+    });
   }
 
   private synchronized Workers.Result<?, Json> start(Supplier<Json> scan) {

@@ -83,12 +83,11 @@ final class Metrics {
   Map<String, Double> since(Metrics earlier) {
     Map<String, Double> point = new HashMap<>();
     double seconds = (nanos - earlier.nanos) / 1e9;
-    RATES.forEach(
-        (series, name) -> {
-          // A counter that has fallen is that of a restarted member.
-          double growth = value(name) - earlier.value(name);
-          point.put(series, growth < 0 ? Double.NaN : growth / seconds);
-        });
+    RATES.forEach((series, name) -> {
+      // A counter that has fallen is that of a restarted member.
+      double growth = value(name) - earlier.value(name);
+      point.put(series, growth < 0 ? Double.NaN : growth / seconds);
+    });
     LATENCIES.forEach(
         (series, name) -> point.put(series, 1000 * quantile(earlier.buckets(name), buckets(name))));
     return point;

@@ -138,14 +138,12 @@ final class Reverts {
           List<Json> steps = new ArrayList<>();
           Revert revert = new Revert(timeline, past, present, request.isSet("exact"));
           Revert.Preview preview =
-              revert.preview(
-                  step -> {
-                    if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
-                      steps.add(
-                          of(step.kind())
-                              .bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
-                    }
-                  });
+              revert.preview(step -> {
+                if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
+                  steps.add(
+                      of(step.kind()).bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
+                }
+              });
           revert.requireKeys();
           json.object("remainder", of(past.remainder()));
           List<Json> counts = new ArrayList<>();
@@ -213,10 +211,9 @@ final class Reverts {
         new StringBuilder("wrote " + tally.writes() + (tally.writes() == 1 ? " key" : " keys"));
     tally
         .counts()
-        .forEach(
-            (kind, count) ->
-                text.append(
-                    kind.writes() ? "" : ", and skipped " + count + " (" + kind.reason() + ")"));
+        .forEach((kind, count) ->
+            text.append(
+                kind.writes() ? "" : ", and skipped " + count + " (" + kind.reason() + ")"));
     return text.toString();
   }
 
@@ -256,15 +253,13 @@ final class Reverts {
     }
     Bytes key = Bytes.wrap(request.key().toByteArray());
     return KubernetesNamespace.withKey(key)
-        .filter(
-            namespace ->
-                namespace.root().equals(KubernetesNamespace.ROOT)
-                    || timeline
-                        .changes(key, 0)
-                        .limit(2)
-                        .anyMatch(
-                            it ->
-                                ObjectFields.of(it.kv().value()).text("kind").equals("Namespace")))
+        .filter(namespace ->
+            namespace.root().equals(KubernetesNamespace.ROOT)
+                || timeline
+                    .changes(key, 0)
+                    .limit(2)
+                    .anyMatch(
+                        it -> ObjectFields.of(it.kv().value()).text("kind").equals("Namespace")))
         .map(Scope::of)
         .orElse(Scope.of(Interval.of(key)));
   }

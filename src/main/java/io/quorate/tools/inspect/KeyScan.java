@@ -86,19 +86,18 @@ public final class KeyScan {
     byte[] separator =
         request.getSeparator().isEmpty() ? new byte[] {'/'} : request.getSeparator().toByteArray();
     ChildrenResponse.Builder response = ChildrenResponse.newBuilder().setHeader(scan.header);
-    scan.run(
-        pair -> {
-          int at = indexOf(pair.getKey().toByteArray(), separator, scan.prefix.size());
-          if (at < 0) {
-            response.addChildren(Child.newBuilder().setKey(summary(pair, -1)));
-            scan.page.add(pair.getKey().size());
-            return after(pair);
-          }
-          ByteString child = pair.getKey().substring(0, at + separator.length);
-          response.addChildren(Child.newBuilder().setPrefix(child));
-          scan.page.add(child.size());
-          return Interval.prefix(bytes(child)).end();
-        });
+    scan.run(pair -> {
+      int at = indexOf(pair.getKey().toByteArray(), separator, scan.prefix.size());
+      if (at < 0) {
+        response.addChildren(Child.newBuilder().setKey(summary(pair, -1)));
+        scan.page.add(pair.getKey().size());
+        return after(pair);
+      }
+      ByteString child = pair.getKey().substring(0, at + separator.length);
+      response.addChildren(Child.newBuilder().setPrefix(child));
+      scan.page.add(child.size());
+      return Interval.prefix(bytes(child)).end();
+    });
     return response.setNext(proto(scan.cursor)).build();
   }
 
@@ -114,15 +113,14 @@ public final class KeyScan {
             request.getRevision());
     byte[] part = folded(request.getPart(), request.getIgnoreCase());
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(scan.header);
-    scan.run(
-        pair -> {
-          byte[] key = folded(pair.getKey(), request.getIgnoreCase());
-          if (indexOf(key, part, scan.prefix.size()) >= 0) {
-            response.addKeys(summary(pair, -1));
-            scan.page.add(key.length);
-          }
-          return after(pair);
-        });
+    scan.run(pair -> {
+      byte[] key = folded(pair.getKey(), request.getIgnoreCase());
+      if (indexOf(key, part, scan.prefix.size()) >= 0) {
+        response.addKeys(summary(pair, -1));
+        scan.page.add(key.length);
+      }
+      return after(pair);
+    });
     return response.setNext(proto(scan.cursor)).setScanned(scan.visited).build();
   }
 

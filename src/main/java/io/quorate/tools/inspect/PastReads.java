@@ -108,24 +108,21 @@ public final class PastReads {
     TreeSet<KeyValue> found = new TreeSet<>(order(request));
     inspector
         .past(asked.build())
-        .forEach(
-            page -> {
-              omissions.addAll(omissions(narrow(page.getReach(), any -> true)));
-              response
-                  .setHeader(page.getHeader())
-                  .setCount(response.getCount() + page.getPairsCount());
-              for (KeyChange pair : page.getPairsList()) {
-                if (pair.getLost() && needsVersions(request)) {
-                  noteLost(pair.getKv());
-                } else if (isWanted(pair.getKv(), request)
-                    && found.add(known(pair))
-                    && found.size() - 1 == request.getLimit()
-                    && request.getLimit() > 0) {
-                  found.pollLast();
-                  response.setMore(true);
-                }
-              }
-            });
+        .forEach(page -> {
+          omissions.addAll(omissions(narrow(page.getReach(), any -> true)));
+          response.setHeader(page.getHeader()).setCount(response.getCount() + page.getPairsCount());
+          for (KeyChange pair : page.getPairsList()) {
+            if (pair.getLost() && needsVersions(request)) {
+              noteLost(pair.getKv());
+            } else if (isWanted(pair.getKv(), request)
+                && found.add(known(pair))
+                && found.size() - 1 == request.getLimit()
+                && request.getLimit() > 0) {
+              found.pollLast();
+              response.setMore(true);
+            }
+          }
+        });
     found.forEach(kv -> response.addKvs(isNamesOnly ? kv.toBuilder().clearValue().build() : kv));
     return response.build();
   }

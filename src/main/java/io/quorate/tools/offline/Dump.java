@@ -55,13 +55,12 @@ public final class Dump {
   public void store(Path path) throws IOException {
     try (SnapshotFile file = SnapshotFile.open(path)) {
       file.checkFormat();
-      file.read(
-          (state, view) -> {
-            print("store", state);
-            printRevisions(view);
-            printTables(state, view);
-            return state;
-          });
+      file.read((state, view) -> {
+        print("store", state);
+        printRevisions(view);
+        printTables(state, view);
+        return state;
+      });
     }
   }
 
@@ -170,11 +169,10 @@ public final class Dump {
   private static Stream<Bytes> valuesIn(Object node) {
     if (node instanceof Map<?, ?> fields) {
       return fields.entrySet().stream()
-          .flatMap(
-              field ->
-                  field.getKey().equals("value") && field.getValue() instanceof Bytes value
-                      ? Stream.of(value)
-                      : valuesIn(field.getValue()));
+          .flatMap(field ->
+              field.getKey().equals("value") && field.getValue() instanceof Bytes value
+                  ? Stream.of(value)
+                  : valuesIn(field.getValue()));
     }
     return node instanceof List<?> all ? all.stream().flatMap(Dump::valuesIn) : Stream.empty();
   }

@@ -91,14 +91,13 @@ public enum DumpFormat {
     private String quote(String text) {
       StringBuilder quoted = new StringBuilder("\"");
       text.chars()
-          .forEach(
-              c -> {
-                if (c < ' ' || c == '"' || c == '\\') {
-                  quoted.append(String.format("\\u%04x", c));
-                } else {
-                  quoted.append((char) c);
-                }
-              });
+          .forEach(c -> {
+            if (c < ' ' || c == '"' || c == '\\') {
+              quoted.append(String.format("\\u%04x", c));
+            } else {
+              quoted.append((char) c);
+            }
+          });
       return quoted.append('"').toString();
     }
   };

@@ -23,14 +23,13 @@ public final class StoreHash {
   public static KeyValueHash of(Path path, long revision) throws IOException {
     try (SnapshotFile file = SnapshotFile.open(path)) {
       file.checkFormat();
-      return file.read(
-          (state, disk) -> {
-            KvStore memory = new KvStore(state.revision(), state.compacted(), 0);
-            StoreView view = new StoreView(memory.memtables(), disk);
-            RangeReader.check(view, revision);
-            long last = revision == 0 ? state.revision() : revision;
-            return KeyValueHash.of(view, state.compacted(), last);
-          });
+      return file.read((state, disk) -> {
+        KvStore memory = new KvStore(state.revision(), state.compacted(), 0);
+        StoreView view = new StoreView(memory.memtables(), disk);
+        RangeReader.check(view, revision);
+        long last = revision == 0 ? state.revision() : revision;
+        return KeyValueHash.of(view, state.compacted(), last);
+      });
     }
   }
 }

@@ -188,13 +188,12 @@ public final class ClusterTimeline implements Timeline {
           .setKeysOnly(parts != Range.Parts.ALL)
           .setPart(ByteString.copyFromUtf8(part));
       return Retries.call(() -> inspector().past(request.build()))
-          .flatMap(
-              page -> {
-                gaps.addAll(page.getReach().getGapsList());
-                excluded.addAll(page.getReach().getExcludedList());
-                evictions.addAll(page.getReach().getEvictionsList());
-                return page.getPairsList().stream().map(ClusterTimeline::pair);
-              });
+          .flatMap(page -> {
+            gaps.addAll(page.getReach().getGapsList());
+            excluded.addAll(page.getReach().getExcludedList());
+            evictions.addAll(page.getReach().getEvictionsList());
+            return page.getPairsList().stream().map(ClusterTimeline::pair);
+          });
     }
 
     @Override

@@ -155,14 +155,12 @@ record Comparison(RemovalLog log, KeyState now) {
       try (Cursor present =
               new Cursor(now, range, hasObjects ? Range.Parts.ALL : Range.Parts.KEYS);
           Cursor then = hasYoung ? new Cursor(cluster.at(last), range, Range.Parts.KEYS) : null) {
-        keys.forEach(
-            (key, removal) -> {
-              boolean existed =
-                  then == null || removal.created() <= last || then.seek(key).isPresent();
-              if (existed && present.seek(key).filter(kv -> isBack(removal, kv)).isEmpty()) {
-                add.accept(removal, key);
-              }
-            });
+        keys.forEach((key, removal) -> {
+          boolean existed = then == null || removal.created() <= last || then.seek(key).isPresent();
+          if (existed && present.seek(key).filter(kv -> isBack(removal, kv)).isEmpty()) {
+            add.accept(removal, key);
+          }
+        });
       }
     }
     return missing;
@@ -182,9 +180,8 @@ record Comparison(RemovalLog log, KeyState now) {
         .filter(undone::hasPlain)
         .map(Removal::application)
         .distinct()
-        .map(
-            it ->
-                log.cluster.mayRead(Interval.prefix(it)) ? Interval.prefix(it) : log.scope.keys());
+        .map(it ->
+            log.cluster.mayRead(Interval.prefix(it)) ? Interval.prefix(it) : log.scope.keys());
   }
 
   /**

@@ -88,13 +88,12 @@ final class DeletedKeys implements KeyState {
     long earliest = wanted.values().stream().mapToLong(Version::revision).min().orElseThrow();
     Cursor cursor = new Cursor(timeline.at(earliest), keys, parts);
     return wanted.entrySet().stream()
-        .map(
-            it ->
-                cursor
-                    .seek(it.getKey())
-                    .filter(kv -> it.getValue().modified() <= earliest)
-                    .or(() -> timeline.at(it.getValue().revision()).get(it.getKey()))
-                    .orElse(new KeyValue(it.getKey(), Bytes.EMPTY, 0, 0, LOST, 0)))
+        .map(it ->
+            cursor
+                .seek(it.getKey())
+                .filter(kv -> it.getValue().modified() <= earliest)
+                .or(() -> timeline.at(it.getValue().revision()).get(it.getKey()))
+                .orElse(new KeyValue(it.getKey(), Bytes.EMPTY, 0, 0, LOST, 0)))
         .onClose(cursor::close);
   }
 

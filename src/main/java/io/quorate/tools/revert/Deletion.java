@@ -73,11 +73,10 @@ public final class Deletion {
   public Bytes prefix() {
     return significant()
         .map(it -> it.key())
-        .reduce(
-            (one, other) -> {
-              int common = Arrays.mismatch(one.unsafeArray(), other.unsafeArray());
-              return common < 0 ? one : one.slice(0, common);
-            })
+        .reduce((one, other) -> {
+          int common = Arrays.mismatch(one.unsafeArray(), other.unsafeArray());
+          return common < 0 ? one : one.slice(0, common);
+        })
         .orElseThrow();
   }
 

@@ -171,17 +171,16 @@ final class ObjectsRevert implements Revert.Method {
         revert.isExact
             ? "the former objects replace the new ones"
             : "the result mixes both, unless the revert is exact";
-    containers.forEach(
-        (key, container) -> {
-          if (container.isTerminating()) {
-            revert.warnings.add(
-                key.title()
-                    + " is still being deleted; the revert stops that, and also restores what is"
-                    + " deleted until then");
-          } else if (container.isRecreated()) {
-            revert.warnings.add(key.title() + " was created again, with another UID; " + mix);
-          }
-        });
+    containers.forEach((key, container) -> {
+      if (container.isTerminating()) {
+        revert.warnings.add(
+            key.title()
+                + " is still being deleted; the revert stops that, and also restores what is"
+                + " deleted until then");
+      } else if (container.isRecreated()) {
+        revert.warnings.add(key.title() + " was created again, with another UID; " + mix);
+      }
+    });
     outside.finish();
   }
 
@@ -189,22 +188,21 @@ final class ObjectsRevert implements Revert.Method {
   private Set<Bytes> terminatingContainers() {
     Set<Bytes> terminating = new HashSet<>();
     KeyState present = present();
-    containers.forEach(
-        (key, container) -> {
-          ObjectFields latest = fields(present.get(key.key()));
-          if (!List.of("", container.nowUid(), container.thenUid()).contains(latest.uid())) {
-            throw new BadPointException(
-                key.title() + " was created again since the preview; preview the revert again");
-          }
-          if (latest.isTerminating() && !container.isTerminating()) {
-            throw new BadPointException(
-                "the deletion of %s began after the preview; preview the revert again"
-                    .formatted(key.title()));
-          }
-          if (latest.isTerminating()) {
-            terminating.add(key.key());
-          }
-        });
+    containers.forEach((key, container) -> {
+      ObjectFields latest = fields(present.get(key.key()));
+      if (!List.of("", container.nowUid(), container.thenUid()).contains(latest.uid())) {
+        throw new BadPointException(
+            key.title() + " was created again since the preview; preview the revert again");
+      }
+      if (latest.isTerminating() && !container.isTerminating()) {
+        throw new BadPointException(
+            "the deletion of %s began after the preview; preview the revert again"
+                .formatted(key.title()));
+      }
+      if (latest.isTerminating()) {
+        terminating.add(key.key());
+      }
+    });
     return terminating;
   }
 
@@ -302,24 +300,23 @@ final class ObjectsRevert implements Revert.Method {
       }
       stages.computeIfAbsent(stage, any -> new ArrayList<>()).add(item);
     }
-    stages.forEach(
-        (stage, items) -> {
-          if (stage.waits()) {
-            writer.pause();
-          }
-          Set<Bytes> due = items.stream().map(Item::key).collect(Collectors.toSet());
-          steps.forEach(
-              items.stream().map(Item::interval).distinct().toList(),
-              step -> {
-                if (due.contains(step.key())) {
-                  add(review(step));
-                }
-              });
-          // The garbage collector takes an owner for deleted until its kind is served.
-          if (stage.group() == Group.DEFINITIONS) {
-            writer.pause();
-          }
-        });
+    stages.forEach((stage, items) -> {
+      if (stage.waits()) {
+        writer.pause();
+      }
+      Set<Bytes> due = items.stream().map(Item::key).collect(Collectors.toSet());
+      steps.forEach(
+          items.stream().map(Item::interval).distinct().toList(),
+          step -> {
+            if (due.contains(step.key())) {
+              add(review(step));
+            }
+          });
+      // The garbage collector takes an owner for deleted until its kind is served.
+      if (stage.group() == Group.DEFINITIONS) {
+        writer.pause();
+      }
+    });
   }
 
   private void add(Step step) {

@@ -136,10 +136,8 @@ public final class Revert {
     }
     boolean isUndecoded =
         Stream.concat(step.past().stream(), step.present().stream())
-            .anyMatch(
-                kv ->
-                    !ObjectFields.isEncrypted(kv.value())
-                        && ObjectFields.of(kv.value()).isOpaque());
+            .anyMatch(kv ->
+                !ObjectFields.isEncrypted(kv.value()) && ObjectFields.of(kv.value()).isOpaque());
     if (isUndecoded && step.kind() != Step.Kind.LEFT_OUT && undecoded++ == 0) {
       firstUndecoded = Values.line(step.key());
     }

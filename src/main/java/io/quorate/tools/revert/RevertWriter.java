@@ -144,11 +144,10 @@ public final class RevertWriter {
   /** Succeeds if the key is as it was. */
   private static Txn check(Step step) {
     return step.past()
-        .map(
-            kv ->
-                Txn.when(
-                    new Compare.OfValue(Interval.of(kv.key()), Compare.Is.EQUAL, kv.value()),
-                    Compare.number(kv.key(), Compare.Field.LEASE, Compare.Is.EQUAL, kv.lease())))
+        .map(kv ->
+            Txn.when(
+                new Compare.OfValue(Interval.of(kv.key()), Compare.Is.EQUAL, kv.value()),
+                Compare.number(kv.key(), Compare.Field.LEASE, Compare.Is.EQUAL, kv.lease())))
         .orElse(Txn.when(Compare.absent(step.key())));
   }
 

@@ -79,12 +79,11 @@ public final class UtlMain implements Runnable {
       input.put("argument " + (at + 1), args[at]);
     }
     System.getenv()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith("ETCDCTL_") || name.startsWith("AWS_")) {
-                input.put(name, value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith("ETCDCTL_") || name.startsWith("AWS_")) {
+            input.put(name, value);
+          }
+        });
     return PlatformText.refusal(input);
   }
 
@@ -95,11 +94,10 @@ public final class UtlMain implements Runnable {
     line.setOut(out);
     line.setErr(err);
     line.setParameterExceptionHandler((e, given) -> refused(err, text(e), Exit.ERROR));
-    line.setExecutionExceptionHandler(
-        (e, command, parsed) ->
-            e instanceof CommandException refusal
-                ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
-                : refused(err, e.toString(), Exit.ERROR));
+    line.setExecutionExceptionHandler((e, command, parsed) ->
+        e instanceof CommandException refusal
+            ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
+            : refused(err, e.toString(), Exit.ERROR));
     return CommandRunner.execute(line, args);
   }
 

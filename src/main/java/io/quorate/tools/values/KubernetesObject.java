@@ -64,20 +64,19 @@ record KubernetesObject(String type, Map<String, Object> fields) {
       byNumber.computeIfAbsent(field.number(), number -> new ArrayList<>()).add(field.value());
     }
     Map<String, Object> fields = new LinkedHashMap<>();
-    byNumber.forEach(
-        (number, values) -> {
-          Field field = known.get(number);
-          Object tree = field == null ? null : field(field, values, depth);
-          if (field == null || tree == null) {
-            List<Object> guesses = values.stream().map(value -> guess(value, depth)).toList();
-            fields.put(number.toString(), guesses.size() == 1 ? guesses.get(0) : guesses);
-          } else if (field.name().isEmpty() && tree instanceof Map<?, ?> inlined) {
-            // The numbers of the two messages must not be confused.
-            inlined.forEach((name, value) -> fields.put(inlinedName(number, name), value));
-          } else if (field.shape() != KubernetesTypes.Shape.UNLESS_ZERO || !ZEROS.contains(tree)) {
-            fields.put(field.name(), tree);
-          }
-        });
+    byNumber.forEach((number, values) -> {
+      Field field = known.get(number);
+      Object tree = field == null ? null : field(field, values, depth);
+      if (field == null || tree == null) {
+        List<Object> guesses = values.stream().map(value -> guess(value, depth)).toList();
+        fields.put(number.toString(), guesses.size() == 1 ? guesses.get(0) : guesses);
+      } else if (field.name().isEmpty() && tree instanceof Map<?, ?> inlined) {
+        // The numbers of the two messages must not be confused.
+        inlined.forEach((name, value) -> fields.put(inlinedName(number, name), value));
+      } else if (field.shape() != KubernetesTypes.Shape.UNLESS_ZERO || !ZEROS.contains(tree)) {
+        fields.put(field.name(), tree);
+      }
+    });
     return fields;
   }
 

@@ -25,10 +25,9 @@ final class BruteForceSearch {
     for (Operation next : left) {
       boolean mustWait =
           left.stream()
-              .anyMatch(
-                  each ->
-                      each.outcome() == OperationOutcome.DONE
-                          && each.span().end() < next.span().begin());
+              .anyMatch(each ->
+                  each.outcome() == OperationOutcome.DONE
+                      && each.span().end() < next.span().begin());
       if (next.outcome() == OperationOutcome.REFUSED || mustWait) {
         continue;
       }

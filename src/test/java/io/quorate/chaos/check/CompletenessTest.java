@@ -29,12 +29,11 @@ class CompletenessTest {
     assertThat(findings)
         .filteredOn(each -> each.verdict() != CheckVerdict.HELD)
         .singleElement()
-        .satisfies(
-            each -> {
-              assertThat(each.verdict()).isEqualTo(CheckVerdict.INCONCLUSIVE);
-              assertThat(each.promise()).isEqualTo(promise);
-              assertThat(each.why()).contains(why);
-            });
+        .satisfies(each -> {
+          assertThat(each.verdict()).isEqualTo(CheckVerdict.INCONCLUSIVE);
+          assertThat(each.promise()).isEqualTo(promise);
+          assertThat(each.why()).contains(why);
+        });
   }
 
   @Test

@@ -465,10 +465,9 @@ final class Mutations {
 
   private static boolean isOld(List<Fact> facts, KeyState row, long begin) {
     return facts.stream()
-        .anyMatch(
-            fact ->
-                fact instanceof Fact.Operation it
-                    && it.span().end() < begin
-                    && it.stepsDone().contains(new Step.Write(row.key(), row.value(), 0)));
+        .anyMatch(fact ->
+            fact instanceof Fact.Operation it
+                && it.span().end() < begin
+                && it.stepsDone().contains(new Step.Write(row.key(), row.value(), 0)));
   }
 }

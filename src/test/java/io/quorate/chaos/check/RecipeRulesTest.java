@@ -60,14 +60,13 @@ class RecipeRulesTest {
     List<Finding> findings =
         locks.check(new History(holds.stream().flatMap(List::stream).toList()));
     return Stream.of(HOLDERS, ORDER, FENCES)
-        .filter(
-            promise ->
-                findings.stream()
-                        .filter(each -> each.promise().contains(promise))
-                        .findFirst()
-                        .orElseThrow()
-                        .verdict()
-                    == CheckVerdict.BROKEN)
+        .filter(promise ->
+            findings.stream()
+                    .filter(each -> each.promise().contains(promise))
+                    .findFirst()
+                    .orElseThrow()
+                    .verdict()
+                == CheckVerdict.BROKEN)
         .toList();
   }
 

@@ -107,14 +107,13 @@ class LocalClusterIT {
     Awaitility.await("acknowledged puts")
         .atMost(WITHIN)
         .ignoreExceptionsInstanceOf(ExecutionException.class)
-        .untilAsserted(
-            () -> {
-              List<CompletableFuture<PutResult>> puts = new ArrayList<>();
-              for (int i = 0; i < PUTS; i++) {
-                puts.add(client.put("k" + i, "v" + i).toCompletableFuture());
-              }
-              answer(CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)));
-            });
+        .untilAsserted(() -> {
+          List<CompletableFuture<PutResult>> puts = new ArrayList<>();
+          for (int i = 0; i < PUTS; i++) {
+            puts.add(client.put("k" + i, "v" + i).toCompletableFuture());
+          }
+          answer(CompletableFuture.allOf(puts.toArray(CompletableFuture<?>[]::new)));
+        });
   }
 
   private static Path write(MemberProcess member, String name, boolean isSynced)

@@ -300,10 +300,9 @@ class NetworkTest {
     to.close();
     assertEnded(from);
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> dial("a", portsOfB.peers()))
-                    .isInstanceOf(ConnectException.class));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> dial("a", portsOfB.peers()))
+                .isInstanceOf(ConnectException.class));
     b = new ServerSocket(port, 1, NetworkLoop.loopback());
     open.add(b);
     Awaitility.await().ignoreExceptions().until(() -> dial("a", portsOfB.peers()).isConnected());

@@ -34,15 +34,14 @@ class RequestGeneratorTest {
   private static void walk(Message message, BiConsumer<FieldDescriptor, Object> visitor) {
     message
         .getAllFields()
-        .forEach(
-            (field, content) -> {
-              for (Object value : content instanceof List<?> list ? list : List.of(content)) {
-                visitor.accept(field, value);
-                if (value instanceof Message nested) {
-                  walk(nested, visitor);
-                }
-              }
-            });
+        .forEach((field, content) -> {
+          for (Object value : content instanceof List<?> list ? list : List.of(content)) {
+            visitor.accept(field, value);
+            if (value instanceof Message nested) {
+              walk(nested, visitor);
+            }
+          }
+        });
   }
 
   private static void declared(Descriptor type, Set<String> names) {
@@ -70,18 +69,17 @@ class RequestGeneratorTest {
     Set<String> declared = new TreeSet<>();
     Set<String> drawn = new TreeSet<>();
     callsOfAllSeeds()
-        .forEach(
-            call -> {
-              declared(call.request().getDescriptorForType(), declared);
-              walk(
-                  call.request(),
-                  (field, value) -> {
-                    drawn.add(field.getFullName());
-                    if (value instanceof EnumValueDescriptor constant) {
-                      drawn.add(constant.getFullName());
-                    }
-                  });
-            });
+        .forEach(call -> {
+          declared(call.request().getDescriptorForType(), declared);
+          walk(
+              call.request(),
+              (field, value) -> {
+                drawn.add(field.getFullName());
+                if (value instanceof EnumValueDescriptor constant) {
+                  drawn.add(constant.getFullName());
+                }
+              });
+        });
     assertThat(callsOfAllSeeds().map(Call::method)).contains(Call.Method.values());
     assertThat(drawn).containsAll(declared);
   }

@@ -40,12 +40,9 @@ abstract class SampleApplication {
 
   static List<SampleApplication> all(List<String> endpoints) {
     return Stream.of(true, false)
-        .flatMap(
-            bug ->
-                Stream.of(
-                    new Leader(endpoints, bug),
-                    new Orders(endpoints, bug),
-                    new Mirror(endpoints, bug)))
+        .flatMap(bug ->
+            Stream.of(
+                new Leader(endpoints, bug), new Orders(endpoints, bug), new Mirror(endpoints, bug)))
         .toList();
   }
 
@@ -112,11 +109,10 @@ abstract class SampleApplication {
     @Override
     boolean isConsistent() {
       await()
-          .until(
-              () -> {
-                step();
-                return hasOverlapped || latest.filter(Mutex.Held::isHeld).isPresent();
-              });
+          .until(() -> {
+            step();
+            return hasOverlapped || latest.filter(Mutex.Held::isHeld).isPresent();
+          });
       return !hasOverlapped;
     }
   }
@@ -174,10 +170,8 @@ abstract class SampleApplication {
     @Override
     boolean isConsistent() {
       await()
-          .until(
-              () ->
-                  keys.size() == written
-                      || ended.getNow(null) instanceof ClientException.Compacted);
+          .until(() ->
+              keys.size() == written || ended.getNow(null) instanceof ClientException.Compacted);
       return keys.size() == written;
     }
   }

@@ -125,12 +125,11 @@ class ReportIT {
     }
     assertThat(results).hasSize(widths.size());
     assertThat(results)
-        .allSatisfy(
-            each -> {
-              String[] parts = each.split("\\|", 5);
-              assertThat(Integer.parseInt(parts[1])).as("pixels too wide").isLessThanOrEqualTo(0);
-              assertThat(Integer.parseInt(parts[2])).as("texts").isGreaterThan(50);
-              assertThat(parts[3]).isEmpty();
-            });
+        .allSatisfy(each -> {
+          String[] parts = each.split("\\|", 5);
+          assertThat(Integer.parseInt(parts[1])).as("pixels too wide").isLessThanOrEqualTo(0);
+          assertThat(Integer.parseInt(parts[2])).as("texts").isGreaterThan(50);
+          assertThat(parts[3]).isEmpty();
+        });
   }
 }

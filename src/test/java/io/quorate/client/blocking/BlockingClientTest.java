@@ -63,10 +63,9 @@ class BlockingClientTest extends StoreFixture {
         .isInstanceOfSatisfying(
             ClientException.Refused.class,
             refused -> assertThat(refused.error()).hasValue(EtcdError.LEASE_NOT_FOUND))
-        .satisfies(
-            thrown ->
-                assertThat(thrown.getStackTrace())
-                    .anyMatch(frame -> frame.getMethodName().startsWith("throwsTheException")));
+        .satisfies(thrown ->
+            assertThat(thrown.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().startsWith("throwsTheException")));
   }
 
   @Test

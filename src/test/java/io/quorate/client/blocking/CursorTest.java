@@ -99,11 +99,10 @@ class CursorTest {
       SubmissionPublisher<Integer> racing = new SubmissionPublisher<>();
       Cursor<Integer> items = Cursor.of(racing);
       CompletableFuture<Void> sent =
-          CompletableFuture.runAsync(
-              () -> {
-                IntStream.range(0, 3).forEach(racing::submit);
-                racing.close();
-              });
+          CompletableFuture.runAsync(() -> {
+            IntStream.range(0, 3).forEach(racing::submit);
+            racing.close();
+          });
       assertThat(items.stream().toList()).containsExactly(0, 1, 2);
       Stages.get(sent);
     }

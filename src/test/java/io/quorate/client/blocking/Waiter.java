@@ -14,16 +14,15 @@ record Waiter(Thread thread, CompletableFuture<Void> done, AtomicBoolean endedIn
     CompletableFuture<Void> done = new CompletableFuture<>();
     AtomicBoolean endedInterrupted = new AtomicBoolean();
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                call.run();
-                done.complete(null);
-              } catch (RuntimeException e) {
-                endedInterrupted.set(Thread.currentThread().isInterrupted());
-                done.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            call.run();
+            done.complete(null);
+          } catch (RuntimeException e) {
+            endedInterrupted.set(Thread.currentThread().isInterrupted());
+            done.completeExceptionally(e);
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     await().until(() -> done.isDone() || thread.getState().name().endsWith("WAITING"));

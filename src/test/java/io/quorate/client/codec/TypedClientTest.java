@@ -114,12 +114,11 @@ class TypedClientTest extends StoreFixture {
                 },
                 Codec.LONG::decode));
     assertThat(List.of(failure(broken.put("n", 1L)), failure(broken.compareAndSet("n", 0, 1L))))
-        .allSatisfy(
-            thrown ->
-                assertThat(thrown)
-                    .isInstanceOf(CodecException.class)
-                    .hasMessage("cannot encode the value of key n")
-                    .hasCause(cause));
+        .allSatisfy(thrown ->
+            assertThat(thrown)
+                .isInstanceOf(CodecException.class)
+                .hasMessage("cannot encode the value of key n")
+                .hasCause(cause));
     assertThat(get(client.get("n"))).isEmpty();
   }
 

@@ -160,11 +160,10 @@ public final class FakeGrpcMember implements AutoCloseable {
     FakeGrpcMember twin = new FakeGrpcMember(other, null, id, Integer.MAX_VALUE);
     other
         .members()
-        .replaceAll(
-            each ->
-                each.getID() == id
-                    ? each.toBuilder().setClientURLs(0, "http://" + endpoint()).build()
-                    : each);
+        .replaceAll(each ->
+            each.getID() == id
+                ? each.toBuilder().setClientURLs(0, "http://" + endpoint()).build()
+                : each);
     return twin;
   }
 
@@ -223,21 +222,19 @@ public final class FakeGrpcMember implements AutoCloseable {
                 unary(request -> store.range(request, knownRevision).setHeader(header()).build()))
             .addMethod(
                 MethodDescriptors.unary(RpcMethods.PUT, PutRequest.parser()),
-                unary(
-                    request -> {
-                      store.put(request);
-                      return PutResponse.newBuilder().setHeader(header()).build();
-                    }))
+                unary(request -> {
+                  store.put(request);
+                  return PutResponse.newBuilder().setHeader(header()).build();
+                }))
             .addMethod(
                 MethodDescriptors.unary(RpcMethods.DELETE, DeleteRangeRequest.parser()),
-                unary(
-                    request -> {
-                      long gone = store.delete(request);
-                      return DeleteRangeResponse.newBuilder()
-                          .setHeader(header())
-                          .setDeleted(gone)
-                          .build();
-                    }))
+                unary(request -> {
+                  long gone = store.delete(request);
+                  return DeleteRangeResponse.newBuilder()
+                      .setHeader(header())
+                      .setDeleted(gone)
+                      .build();
+                }))
             .addMethod(
                 MethodDescriptors.unary(RpcMethods.TXN, TxnRequest.parser()),
                 unary(request -> TxnResponse.newBuilder().setHeader(header()).build()))
@@ -245,9 +242,8 @@ public final class FakeGrpcMember implements AutoCloseable {
         ServerServiceDefinition.builder("etcdserverpb.Auth")
             .addMethod(
                 MethodDescriptors.unary(RpcMethods.AUTHENTICATE, AuthenticateRequest.parser()),
-                unary(
-                    request ->
-                        AuthenticateResponse.newBuilder().setToken(store.authenticate()).build()))
+                unary(request ->
+                    AuthenticateResponse.newBuilder().setToken(store.authenticate()).build()))
             .build(),
         leases(),
         ServerServiceDefinition.builder("etcdserverpb.Watch")
@@ -272,30 +268,27 @@ public final class FakeGrpcMember implements AutoCloseable {
     return ServerServiceDefinition.builder("etcdserverpb.Lease")
         .addMethod(
             MethodDescriptors.unary(RpcMethods.LEASE_GRANT, LeaseGrantRequest.parser()),
-            unary(
-                request ->
-                    LeaseGrantResponse.newBuilder()
-                        .setHeader(header())
-                        .setID(store.grant(request.getID(), request.getTTL()))
-                        .setTTL(request.getTTL())
-                        .build()))
+            unary(request ->
+                LeaseGrantResponse.newBuilder()
+                    .setHeader(header())
+                    .setID(store.grant(request.getID(), request.getTTL()))
+                    .setTTL(request.getTTL())
+                    .build()))
         .addMethod(
             MethodDescriptors.unary(RpcMethods.LEASE_TIME_TO_LIVE, LeaseTimeToLiveRequest.parser()),
-            unary(
-                request ->
-                    LeaseTimeToLiveResponse.newBuilder()
-                        .setHeader(header())
-                        .setTTL(store.secondsLeft(request.getID()))
-                        .build()))
+            unary(request ->
+                LeaseTimeToLiveResponse.newBuilder()
+                    .setHeader(header())
+                    .setTTL(store.secondsLeft(request.getID()))
+                    .build()))
         .addMethod(
             MethodDescriptors.unary(RpcMethods.LEASE_REVOKE, LeaseRevokeRequest.parser()),
-            unary(
-                request -> {
-                  if (!store.revoke(request.getID())) {
-                    throw FakeStore.refusal(EtcdError.LEASE_NOT_FOUND);
-                  }
-                  return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
-                }))
+            unary(request -> {
+              if (!store.revoke(request.getID())) {
+                throw FakeStore.refusal(EtcdError.LEASE_NOT_FOUND);
+              }
+              return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
+            }))
         .addMethod(
             MethodDescriptors.of(
                 RpcMethods.LEASE_KEEP_ALIVE,
@@ -378,11 +371,10 @@ public final class FakeGrpcMember implements AutoCloseable {
         .setHeader(header())
         .addAllMembers(
             store.members().stream()
-                .map(
-                    member ->
-                        member.getID() == id
-                            ? member.toBuilder().setIsLearner(isLearner).build()
-                            : member)
+                .map(member ->
+                    member.getID() == id
+                        ? member.toBuilder().setIsLearner(isLearner).build()
+                        : member)
                 .toList())
         .build();
   }

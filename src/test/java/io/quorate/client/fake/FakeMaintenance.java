@@ -56,13 +56,12 @@ public final class FakeMaintenance {
             member.unary(request -> status.toBuilder().setHeader(member.header()).build()))
         .addMethod(
             MethodDescriptors.unary(RpcMethods.HASH_KV, HashKVRequest.parser()),
-            member.unary(
-                request ->
-                    HashKVResponse.newBuilder()
-                        .setHeader(member.header())
-                        .setHash(hash)
-                        .setHashRevision(request.getRevision())
-                        .build()))
+            member.unary(request ->
+                HashKVResponse.newBuilder()
+                    .setHeader(member.header())
+                    .setHash(hash)
+                    .setHashRevision(request.getRevision())
+                    .build()))
         .addMethod(
             MethodDescriptors.unary(RpcMethods.ALARM, AlarmRequest.parser()),
             member.unary(this::alarm))
@@ -71,11 +70,10 @@ public final class FakeMaintenance {
             member.unary(request -> DefragmentResponse.getDefaultInstance()))
         .addMethod(
             MethodDescriptors.unary(RpcMethods.MOVE_LEADER, MoveLeaderRequest.parser()),
-            member.unary(
-                request -> {
-                  status = status.toBuilder().setLeader(request.getTargetID()).build();
-                  return MoveLeaderResponse.getDefaultInstance();
-                }))
+            member.unary(request -> {
+              status = status.toBuilder().setLeader(request.getTargetID()).build();
+              return MoveLeaderResponse.getDefaultInstance();
+            }))
         .addMethod(
             MethodDescriptors.of(
                 RpcMethods.SNAPSHOT, MethodType.SERVER_STREAMING, SnapshotRequest.parser()),

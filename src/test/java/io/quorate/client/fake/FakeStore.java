@@ -113,12 +113,11 @@ public final class FakeStore {
     if (!gone.isEmpty()) {
       write(
           gone.stream()
-              .map(
-                  key ->
-                      Event.newBuilder()
-                          .setType(Event.EventType.DELETE)
-                          .setKv(KeyValue.newBuilder().setKey(key).setModRevision(next))
-                          .build())
+              .map(key ->
+                  Event.newBuilder()
+                      .setType(Event.EventType.DELETE)
+                      .setKv(KeyValue.newBuilder().setKey(key).setModRevision(next))
+                      .build())
               .toList());
     }
     return gone.size();

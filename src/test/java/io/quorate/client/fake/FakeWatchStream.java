@@ -90,9 +90,8 @@ public final class FakeWatchStream extends ServerCall.Listener<WatchRequest> {
     }
     List<Event> events =
         written.events().stream()
-            .filter(
-                event ->
-                    FakeStore.isIn(event.getKv().getKey(), asked.getKey(), asked.getRangeEnd()))
+            .filter(event ->
+                FakeStore.isIn(event.getKv().getKey(), asked.getKey(), asked.getRangeEnd()))
             .toList();
     for (int from = 0; from < events.size(); from += member.fragmentEvents) {
       int to = (int) Math.min(events.size(), (long) from + member.fragmentEvents);

@@ -83,11 +83,9 @@ class BufferedSubscriptionTest {
     offered.signalSubscribe();
     List<Thread> threads =
         IntStream.range(0, 4)
-            .mapToObj(
-                n ->
-                    new Thread(
-                        () ->
-                            LongStream.range(0, 5_000).forEach(i -> offered.offer(n * 10_000 + i))))
+            .mapToObj(n ->
+                new Thread(
+                    () -> LongStream.range(0, 5_000).forEach(i -> offered.offer(n * 10_000 + i))))
             .toList();
     threads.forEach(Thread::start);
     Thread asking = new Thread(() -> IntStream.range(0, 20_000).forEach(i -> offered.request(1)));
@@ -144,11 +142,10 @@ class BufferedSubscriptionTest {
 
   private static void awaitCollected(WeakReference<?> reference) {
     await()
-        .until(
-            () -> {
-              System.gc();
-              return reference.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return reference.get() == null;
+        });
   }
 
   @Test

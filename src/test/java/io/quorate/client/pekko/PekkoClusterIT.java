@@ -91,11 +91,10 @@ class PekkoClusterIT extends SingleServerFixture {
     for (ActorSystem node : nodes) {
       await()
           .atMost(WITHIN)
-          .untilAsserted(
-              () ->
-                  assertThat(Cluster.get(node).state().getMembers())
-                      .hasSize(nodes.size())
-                      .allMatch(member -> member.status().equals(MemberStatus.up())));
+          .untilAsserted(() ->
+              assertThat(Cluster.get(node).state().getMembers())
+                  .hasSize(nodes.size())
+                  .allMatch(member -> member.status().equals(MemberStatus.up())));
     }
   }
 

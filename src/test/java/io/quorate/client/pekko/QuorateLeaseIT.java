@@ -220,11 +220,10 @@ class QuorateLeaseIT extends SingleServerFixture {
       assertThat(owner()).hasValue(OWNER);
       proxy.restore();
       await()
-          .until(
-              () -> {
-                clock.advance(Duration.ofMillis(100));
-                return own.connectionState().status() == ConnectionState.Status.READY;
-              });
+          .until(() -> {
+            clock.advance(Duration.ofMillis(100));
+            return own.connectionState().status() == ConnectionState.Status.READY;
+          });
       assertThat(get(lease.release())).isTrue();
     }
     assertThat(owner()).isEmpty();

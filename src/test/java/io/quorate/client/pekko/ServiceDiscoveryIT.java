@@ -144,13 +144,12 @@ class ServiceDiscoveryIT extends SingleServerFixture {
   void systemDoesNotStartWithAnIncompleteRegistration() {
     assertThatThrownBy(() -> systems.start(server.clientUrl(), REGISTERS))
         .hasMessage(REGISTRATION + "host is required without Pekko Remoting");
-    assertThatThrownBy(
-            () ->
-                systems.start(
-                    server.clientUrl(),
-                    REGISTERS,
-                    REGISTRATION + "host = a.example",
-                    REGISTRATION + "ports.http = 0"))
+    assertThatThrownBy(() ->
+            systems.start(
+                server.clientUrl(),
+                REGISTERS,
+                REGISTRATION + "host = a.example",
+                REGISTRATION + "ports.http = 0"))
         .hasMessageEndingWith("with a number from 1 to 65535, not http=0");
   }
 }

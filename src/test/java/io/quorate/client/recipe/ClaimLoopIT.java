@@ -54,12 +54,11 @@ class ClaimLoopIT extends RecipeFixture {
 
   /** Waits for a later write of the key that has a lease and this value. */
   private static KeyValue awaitReturn(KeyValue before, String value) {
-    until(
-        () ->
-            read(before.keyText())
-                .filter(kv -> kv.modRevision() > before.modRevision())
-                .filter(kv -> kv.lease() != 0 && kv.valueText().equals(value))
-                .isPresent());
+    until(() ->
+        read(before.keyText())
+            .filter(kv -> kv.modRevision() > before.modRevision())
+            .filter(kv -> kv.lease() != 0 && kv.valueText().equals(value))
+            .isPresent());
     return read(before.keyText()).orElseThrow();
   }
 
@@ -146,12 +145,9 @@ class ClaimLoopIT extends RecipeFixture {
         taken = read("twice").orElseThrow();
         assertThat(taken.valueText()).isEqualTo("newer");
         // The older one has begun its next round when there are two new leases.
-        until(
-            () ->
-                Stages.get(client.leases().list()).stream()
-                        .filter(id -> !leases.contains(id))
-                        .count()
-                    == 2);
+        until(() ->
+            Stages.get(client.leases().list()).stream().filter(id -> !leases.contains(id)).count()
+                == 2);
         compact();
         assertThat(older.isRegistered()).isFalse();
         assertThat(read("twice")).hasValue(taken);
@@ -268,10 +264,9 @@ class ClaimLoopIT extends RecipeFixture {
     CompletionStage<Void> updated = registration.update(tooLarge);
     assertThat(List.of(latch.ended(), waiting, updated, registration.ended()))
         .extracting(Stages::failure)
-        .allSatisfy(
-            why ->
-                assertThat(((ClientException.Refused) why).error())
-                    .hasValue(EtcdError.REQUEST_TOO_LARGE));
+        .allSatisfy(why ->
+            assertThat(((ClientException.Refused) why).error())
+                .hasValue(EtcdError.REQUEST_TOO_LARGE));
     assertThat(registration.isRegistered()).isFalse();
     assertThat(keys("refused")).isZero();
   }

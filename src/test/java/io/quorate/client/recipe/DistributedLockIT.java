@@ -164,11 +164,10 @@ class DistributedLockIT extends RecipeFixture {
     for (int i = 0; i < 30; i++) {
       turns.add(
           semaphore("crowd", 3)
-              .withLock(
-                  held -> {
-                    inside.incrementAndGet();
-                    return client.put("busy", "").thenApply(put -> inside.getAndDecrement());
-                  }));
+              .withLock(held -> {
+                inside.incrementAndGet();
+                return client.put("busy", "").thenApply(put -> inside.getAndDecrement());
+              }));
     }
     assertThat(turns).extracting(Stages::get).allMatch(holders -> holders <= 3);
     assertThat(keys("crowd")).isZero();
@@ -280,11 +279,10 @@ class DistributedLockIT extends RecipeFixture {
       Stages.get(client.leases().revoke(lease));
       Stages.get(held.release());
       between.restore();
-      until(
-          () -> {
-            clock.advance(Duration.ofMillis(20));
-            return queued.toCompletableFuture().isDone() && late.toCompletableFuture().isDone();
-          });
+      until(() -> {
+        clock.advance(Duration.ofMillis(20));
+        return queued.toCompletableFuture().isDone() && late.toCompletableFuture().isDone();
+      });
       assertThat(Stages.get(queued).fence()).isGreaterThan(held.fence());
       assertThat(Stages.get(late).isHeld()).isTrue();
     }

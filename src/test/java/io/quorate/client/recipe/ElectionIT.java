@@ -40,11 +40,8 @@ class ElectionIT extends SingleServerFixture {
   private static void awaitLeaders(SignalRecorder<Leader> subscriber, String... words) {
     await()
         .atMost(WITHIN)
-        .untilAsserted(
-            () ->
-                assertThat(subscriber.items())
-                    .extracting(Leader::valueText)
-                    .containsExactly(words));
+        .untilAsserted(() ->
+            assertThat(subscriber.items()).extracting(Leader::valueText).containsExactly(words));
   }
 
   @Test

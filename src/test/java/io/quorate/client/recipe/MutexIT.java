@@ -63,10 +63,8 @@ class MutexIT extends SingleServerFixture {
     Stages.get(client.put("counter", "0"));
     List<CompletableFuture<Void>> contenders =
         IntStream.range(0, CONTENDERS)
-            .mapToObj(
-                i ->
-                    CompletableFuture.runAsync(
-                        () -> contend(fences), work -> new Thread(work).start()))
+            .mapToObj(i ->
+                CompletableFuture.runAsync(() -> contend(fences), work -> new Thread(work).start()))
             .toList();
     CompletableFuture.allOf(contenders.toArray(CompletableFuture[]::new))
         .get(WITHIN.toSeconds(), TimeUnit.SECONDS);
@@ -149,11 +147,10 @@ class MutexIT extends SingleServerFixture {
       done.add(
           mutex
               .acquire()
-              .thenCompose(
-                  held -> {
-                    order.add(number);
-                    return held.release();
-                  }));
+              .thenCompose(held -> {
+                order.add(number);
+                return held.release();
+              }));
       awaitKeys("fair", i + 2);
     }
     assertThat(order).isEmpty();

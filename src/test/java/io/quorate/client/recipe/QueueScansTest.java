@@ -51,14 +51,13 @@ class QueueScansTest {
     List<Integer> order = new ArrayList<>();
     int read = 50_000;
     IntStream.rangeClosed(0, read)
-        .forEach(
-            i ->
-                scans.submit(
-                    i == read,
-                    () -> {
-                      order.add(i);
-                      return response;
-                    }));
+        .forEach(i ->
+            scans.submit(
+                i == read,
+                () -> {
+                  order.add(i);
+                  return response;
+                }));
     response.complete(null);
     assertThat(order.size()).isEqualTo(read + 1);
     assertThat(order.indexOf(read)).isEqualTo(QueueScans.IN_FLIGHT_MAX);

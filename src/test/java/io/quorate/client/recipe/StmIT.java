@@ -37,12 +37,11 @@ class StmIT extends SingleServerFixture {
 
   private static CompletionStage<Integer> increment(View view, String key) {
     return view.get(key)
-        .thenApply(
-            before -> {
-              int after = before.map(Integer::parseInt).orElse(0) + 1;
-              view.put(key, Integer.toString(after));
-              return after;
-            });
+        .thenApply(before -> {
+          int after = before.map(Integer::parseInt).orElse(0) + 1;
+          view.put(key, Integer.toString(after));
+          return after;
+        });
   }
 
   @Test
@@ -73,25 +72,22 @@ class StmIT extends SingleServerFixture {
     Done<String> done =
         Stages.get(
             Stm.of(client)
-                .run(
-                    view ->
-                        view.get("one/a")
-                            .thenCompose(
-                                a ->
-                                    seen.isEmpty()
-                                        ? client.put("one/b", "2")
-                                        : CompletableFuture.completedFuture(null))
-                            .thenCompose(put -> view.get("one/b"))
-                            .thenCompose(
-                                b -> {
-                                  seen.add(b.orElseThrow());
-                                  view.put("one/c", b.orElseThrow());
-                                  view.delete("one/a");
-                                  return view.get("one/c")
-                                      .thenCombine(
-                                          view.get("one/a"),
-                                          (c, a) -> b.orElseThrow() + c.orElseThrow() + a);
-                                })));
+                .run(view ->
+                    view.get("one/a")
+                        .thenCompose(a ->
+                            seen.isEmpty()
+                                ? client.put("one/b", "2")
+                                : CompletableFuture.completedFuture(null))
+                        .thenCompose(put -> view.get("one/b"))
+                        .thenCompose(b -> {
+                          seen.add(b.orElseThrow());
+                          view.put("one/c", b.orElseThrow());
+                          view.delete("one/a");
+                          return view.get("one/c")
+                              .thenCombine(
+                                  view.get("one/a"),
+                                  (c, a) -> b.orElseThrow() + c.orElseThrow() + a);
+                        })));
     assertThat(seen).containsExactly("1", "2");
     assertThat(done.value()).isEqualTo("22" + Optional.empty());
     assertThat(done.attempts()).isEqualTo(2);
@@ -108,19 +104,16 @@ class StmIT extends SingleServerFixture {
     return Stages.get(
         Stm.of(client)
             .isolation(isolation)
-            .run(
-                view ->
-                    view.get(prefix + "a")
-                        .thenCompose(
-                            a ->
-                                calls.incrementAndGet() > 1
-                                    ? CompletableFuture.completedFuture(null)
-                                    : client.put(prefix + "b", "theirs"))
-                        .thenApply(
-                            put -> {
-                              view.put(prefix + "b", "ours");
-                              return calls.get();
-                            })));
+            .run(view ->
+                view.get(prefix + "a")
+                    .thenCompose(a ->
+                        calls.incrementAndGet() > 1
+                            ? CompletableFuture.completedFuture(null)
+                            : client.put(prefix + "b", "theirs"))
+                    .thenApply(put -> {
+                      view.put(prefix + "b", "ours");
+                      return calls.get();
+                    })));
   }
 
   @Test
@@ -137,14 +130,12 @@ class StmIT extends SingleServerFixture {
     CompletionStage<Done<Integer>> run =
         Stm.of(client)
             .attempts(3)
-            .run(
-                view ->
-                    increment(view, "busy")
-                        .thenCompose(
-                            after ->
-                                client
-                                    .put("busy", Integer.toString(100 * calls.incrementAndGet()))
-                                    .thenApply(put -> after)));
+            .run(view ->
+                increment(view, "busy")
+                    .thenCompose(after ->
+                        client
+                            .put("busy", Integer.toString(100 * calls.incrementAndGet()))
+                            .thenApply(put -> after)));
     assertThat(Stages.failure(run))
         .isInstanceOfSatisfying(
             RecipeException.Conflict.class,
@@ -157,15 +148,13 @@ class StmIT extends SingleServerFixture {
   void writesNothingIfTheFunctionFails() {
     CompletionStage<Done<String>> run =
         Stm.of(client)
-            .run(
-                view -> {
-                  view.put("failed", "x");
-                  return view.get("failed")
-                      .thenApply(
-                          own -> {
-                            throw new IllegalStateException("no " + own.orElseThrow());
-                          });
-                });
+            .run(view -> {
+              view.put("failed", "x");
+              return view.get("failed")
+                  .thenApply(own -> {
+                    throw new IllegalStateException("no " + own.orElseThrow());
+                  });
+            });
     assertThat(Stages.failure(run)).isInstanceOf(IllegalStateException.class).hasMessage("no x");
     assertThat(value("failed")).isEmpty();
   }
@@ -179,12 +168,11 @@ class StmIT extends SingleServerFixture {
       between.dropResponseTo("word of the commit");
       CompletionStage<Done<Integer>> run =
           Stm.of(through)
-              .run(
-                  view -> {
-                    calls.incrementAndGet();
-                    view.put(Bytes.utf8("unknown"), Bytes.utf8("word of the commit"));
-                    return increment(view, "times");
-                  });
+              .run(view -> {
+                calls.incrementAndGet();
+                view.put(Bytes.utf8("unknown"), Bytes.utf8("word of the commit"));
+                return increment(view, "times");
+              });
       between.awaitForwarded();
       await().atMost(Duration.ofSeconds(30)).until(() -> value("times").equals("1"));
       between.disconnect();
@@ -202,20 +190,18 @@ class StmIT extends SingleServerFixture {
     Done<String> done =
         Stages.get(
             Stm.of(client)
-                .run(
-                    view ->
-                        view.get("old/a")
-                            .thenCompose(
-                                a -> {
-                                  seen.add(a.orElseThrow());
-                                  return seen.size() > 1
-                                      ? CompletableFuture.completedFuture(null)
-                                      : client
-                                          .put("old/a", "2")
-                                          .thenCompose(put -> client.compact(put.revision(), true));
-                                })
-                            .thenCompose(compacted -> view.get("old/b"))
-                            .thenApply(b -> b.orElse("nothing"))));
+                .run(view ->
+                    view.get("old/a")
+                        .thenCompose(a -> {
+                          seen.add(a.orElseThrow());
+                          return seen.size() > 1
+                              ? CompletableFuture.completedFuture(null)
+                              : client
+                                  .put("old/a", "2")
+                                  .thenCompose(put -> client.compact(put.revision(), true));
+                        })
+                        .thenCompose(compacted -> view.get("old/b"))
+                        .thenApply(b -> b.orElse("nothing"))));
     assertThat(done.value()).isEqualTo("nothing");
     assertThat(done.attempts()).isEqualTo(2);
     assertThat(seen).containsExactly("1", "2");
@@ -229,14 +215,13 @@ class StmIT extends SingleServerFixture {
         Stages.get(
             Stm.of(client)
                 .attempts(8)
-                .run(
-                    view -> {
-                      if (calls.incrementAndGet() == 1) {
-                        BlockingClient.await(view.get("hot"));
-                      }
-                      client.blocking().put("hot", Integer.toString(100 * calls.get()));
-                      return increment(view, "hot");
-                    }));
+                .run(view -> {
+                  if (calls.incrementAndGet() == 1) {
+                    BlockingClient.await(view.get("hot"));
+                  }
+                  client.blocking().put("hot", Integer.toString(100 * calls.get()));
+                  return increment(view, "hot");
+                }));
     assertThat(value("hot")).isEqualTo(Integer.toString(100 * done.attempts() + 1));
   }
 }

@@ -76,11 +76,10 @@ class AutoConfigurationTest {
   void withoutEndpointsThereIsNoBean(String property) {
     unconfigured
         .withPropertyValues(property)
-        .run(
-            context ->
-                assertThat(context.getBeanDefinitionNames())
-                    .isNotEmpty()
-                    .noneMatch(name -> name.contains("quorate")));
+        .run(context ->
+            assertThat(context.getBeanDefinitionNames())
+                .isNotEmpty()
+                .noneMatch(name -> name.contains("quorate")));
   }
 
   @ParameterizedTest
@@ -88,14 +87,12 @@ class AutoConfigurationTest {
   void clientWritesInItsNamespaceAndIsClosedWithTheContext(String namespace, String key) {
     runner
         .withPropertyValues("quorate.client.namespace=" + namespace)
-        .run(
-            context -> {
-              put(context);
-              Client client = context.getBean(Client.class);
-              context.close();
-              assertThat(client.connectionState().status())
-                  .isEqualTo(ConnectionState.Status.CLOSED);
-            });
+        .run(context -> {
+          put(context);
+          Client client = context.getBean(Client.class);
+          context.close();
+          assertThat(client.connectionState().status()).isEqualTo(ConnectionState.Status.CLOSED);
+        });
     assertThat(store.history().get(0).events().get(0).getKv().getKey().toStringUtf8())
         .isEqualTo(key);
     await().until(() -> member.connections() == 0);
@@ -135,13 +132,12 @@ class AutoConfigurationTest {
     try (FakeGrpcMember other = new FakeGrpcMember(store)) {
       runner
           .withPropertyValues("quorate.client.member-sync=false")
-          .run(
-              context -> {
-                for (int i = 0; i < 50; i++) {
-                  put(context);
-                }
-                assertThat(other.connections()).isZero();
-              });
+          .run(context -> {
+            for (int i = 0; i < 50; i++) {
+              put(context);
+            }
+            assertThat(other.connections()).isZero();
+          });
       runner.run(context -> await().until(() -> other.connections() == 1));
     }
   }
@@ -173,10 +169,9 @@ class AutoConfigurationTest {
     member.on(RpcMethods.RANGE, call -> {});
     runner
         .withPropertyValues(qualified("call-timeout=50ms;attempt-timeout=1d"))
-        .run(
-            context ->
-                assertThat(Stages.failure(context.getBean(Client.class).get("k")))
-                    .isInstanceOf(ClientException.Unavailable.class));
+        .run(context ->
+            assertThat(Stages.failure(context.getBean(Client.class).get("k")))
+                .isInstanceOf(ClientException.Unavailable.class));
     assertThat(member.count(RpcMethods.RANGE)).isLessThanOrEqualTo(1);
   }
 
@@ -209,10 +204,9 @@ class AutoConfigurationTest {
   void refusesToStartWithUnusableProperties(String properties, String why) {
     runner
         .withPropertyValues(qualified(properties))
-        .run(
-            context ->
-                assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()))
-                    .hasMessageContaining(why));
+        .run(context ->
+            assertThat(NestedExceptionUtils.getMostSpecificCause(context.getStartupFailure()))
+                .hasMessageContaining(why));
     assertThat(member.count(RpcMethods.MEMBER_LIST)).isZero();
   }
 
@@ -221,11 +215,10 @@ class AutoConfigurationTest {
     runner
         .withPropertyValues("quorate.client.of-the-application=1")
         .withBean("own", Client.class, () -> Client.at(member.endpoint()).open())
-        .run(
-            context -> {
-              assertThat(context.getBeanNamesForType(Client.class)).containsExactly("own");
-              await().until(() -> health(context).getStatus().equals(Status.UP));
-            });
+        .run(context -> {
+          assertThat(context.getBeanNamesForType(Client.class)).containsExactly("own");
+          await().until(() -> health(context).getStatus().equals(Status.UP));
+        });
   }
 
   @Test
@@ -251,15 +244,14 @@ class AutoConfigurationTest {
         .withBean(
             OpenTelemetry.class,
             () -> OpenTelemetrySdk.builder().setTracerProvider(tracers).build())
-        .run(
-            context -> {
-              put(context);
-              assertThat(registry.get("quorate.client.calls").timer().count()).isEqualTo(1);
-              assertThat(registry.get("quorate.client.connection").gauges()).hasSize(4);
-              assertThat(spans.getFinishedSpanItems())
-                  .extracting(SpanData::getName)
-                  .containsExactly("etcdserverpb.KV/Put");
-            });
+        .run(context -> {
+          put(context);
+          assertThat(registry.get("quorate.client.calls").timer().count()).isEqualTo(1);
+          assertThat(registry.get("quorate.client.connection").gauges()).hasSize(4);
+          assertThat(spans.getFinishedSpanItems())
+              .extracting(SpanData::getName)
+              .containsExactly("etcdserverpb.KV/Put");
+        });
   }
 
   @Test
@@ -268,13 +260,12 @@ class AutoConfigurationTest {
     runner
         .withBean(MeterRegistry.class, () -> registry)
         .withBean(ClientMetrics.class, () -> new ClientMetrics(registry, Tags.of("own", "yes")))
-        .run(
-            context -> {
-              put(context);
-              assertThat(registry.getMeters())
-                  .hasSize(5)
-                  .allMatch(meter -> meter.getId().getTag("own") != null);
-            });
+        .run(context -> {
+          put(context);
+          assertThat(registry.getMeters())
+              .hasSize(5)
+              .allMatch(meter -> meter.getId().getTag("own") != null);
+        });
   }
 
   @Test
@@ -282,13 +273,11 @@ class AutoConfigurationTest {
     member.on(RpcMethods.MEMBER_LIST, call -> call.fail(EtcdError.NO_LEADER));
     runner
         .withPropertyValues("management.health.quorate.timeout=70ms")
-        .run(
-            context ->
-                await()
-                    .untilAsserted(
-                        () ->
-                            assertThat(health(context).toString())
-                                .contains("DOWN", "within 70 ms", EtcdError.NO_LEADER.text())));
+        .run(context ->
+            await()
+                .untilAsserted(() ->
+                    assertThat(health(context).toString())
+                        .contains("DOWN", "within 70 ms", EtcdError.NO_LEADER.text())));
   }
 
   @Test
@@ -306,10 +295,9 @@ class AutoConfigurationTest {
   void refusesAMisspelledSslNameInASystemProperty() {
     runner
         .withSystemProperties("quorate.client.ssl-bundle=etcd")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContaining("quorate.client.ssl-bundle is unknown"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContaining("quorate.client.ssl-bundle is unknown"));
   }
 }

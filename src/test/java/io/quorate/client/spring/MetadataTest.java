@@ -57,12 +57,10 @@ class MetadataTest {
             "quorate.client.call-timeout", Timeouts.DEFAULT.call(),
             "quorate.client.attempt-timeout", Timeouts.DEFAULT.attempt(),
             "management.health.quorate.timeout", QuorateHealthAutoConfiguration.TIMEOUT)
-        .forEach(
-            (name, timeout) ->
-                assertThat(
-                        DurationStyle.detectAndParse(
-                            described.get(name).get("defaultValue").asText()))
-                    .isEqualTo(timeout));
+        .forEach((name, timeout) ->
+            assertThat(
+                    DurationStyle.detectAndParse(described.get(name).get("defaultValue").asText()))
+                .isEqualTo(timeout));
   }
 
   @Test

@@ -65,13 +65,12 @@ class SslBundleTest {
         .withPropertyValues(
             "spring.ssl.bundle.pem.etcd.reload-on-update=true",
             "spring.ssl.bundle.watch.file.quiet-period=50ms")
-        .run(
-            context -> {
-              Client client = context.getBean(Client.class);
-              awaitRejection(client);
-              authority.writeTo(trusted);
-              Stages.get(client.put("k", "v"));
-            });
+        .run(context -> {
+          Client client = context.getBean(Client.class);
+          awaitRejection(client);
+          authority.writeTo(trusted);
+          Stages.get(client.put("k", "v"));
+        });
   }
 
   @Test

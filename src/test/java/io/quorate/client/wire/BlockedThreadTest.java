@@ -70,11 +70,10 @@ class BlockedThreadTest {
     assertThat(Stages.failure(sent)).isInstanceOf(ClientException.Ambiguous.class);
     Stages.failure(unsent);
     await()
-        .until(
-            () ->
-                lines.stream()
-                    .flatMap(line -> Stream.of(line.getThrown().getStackTrace()))
-                    .anyMatch(frame -> frame.getMethodName().equals("blockInCallback")));
+        .until(() ->
+            lines.stream()
+                .flatMap(line -> Stream.of(line.getThrown().getStackTrace()))
+                .anyMatch(frame -> frame.getMethodName().equals("blockInCallback")));
 
     released.complete(null);
     assertThat(Stages.get(client.get("k"))).isEmpty();

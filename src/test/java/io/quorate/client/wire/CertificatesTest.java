@@ -125,10 +125,9 @@ class CertificatesTest {
 
   private static void awaitReadAt(FakeGrpcMember member, Client client) {
     await()
-        .until(
-            () -> {
-              Stages.get(client.get("k"));
-              return member.count(RpcMethods.RANGE) > 0;
-            });
+        .until(() -> {
+          Stages.get(client.get("k"));
+          return member.count(RpcMethods.RANGE) > 0;
+        });
   }
 }

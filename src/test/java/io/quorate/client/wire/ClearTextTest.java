@@ -61,10 +61,9 @@ class ClearTextTest {
 
   @Test
   void endpointWithoutSchemeFollowsEveryTlsSetting() {
-    settings.forEach(
-        (name, setting) ->
-            assertUnavailable(
-                setting.apply(Client.at(plain.endpoint())), "https://" + plain.endpoint()));
+    settings.forEach((name, setting) ->
+        assertUnavailable(
+            setting.apply(Client.at(plain.endpoint())), "https://" + plain.endpoint()));
     assertThat(plain.count(RpcMethods.MEMBER_LIST)).isZero();
     assertServed(Client.at(secure.endpoint()).caCertificate(ca));
     assertServed(Client.at(plain.endpoint()));
@@ -80,9 +79,8 @@ class ClearTextTest {
   @Test
   void refusesHttpBesideTls() {
     String refusal = "cannot use endpoint " + http + ": it is in clear text, but ";
-    settings.forEach(
-        (name, setting) ->
-            assertRefused(setting.apply(Client.at(http)), refusal + name + " asks for TLS"));
+    settings.forEach((name, setting) ->
+        assertRefused(setting.apply(Client.at(http)), refusal + name + " asks for TLS"));
     String https = "https://" + secure.endpoint();
     assertRefused(Client.at(http, https), refusal + https + " asks for TLS");
   }

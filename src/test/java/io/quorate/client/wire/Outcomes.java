@@ -29,11 +29,10 @@ final class Outcomes {
 
   static void awaitUnavailable(Client client, String... parts) {
     await()
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> Stages.get(client.put("k", "v")))
-                    .hasMessageContaining("Unavailable")
-                    .hasMessageContainingAll(parts));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> Stages.get(client.put("k", "v")))
+                .hasMessageContaining("Unavailable")
+                .hasMessageContainingAll(parts));
   }
 
   static void assertRefused(ClientBuilder builder, String message) {

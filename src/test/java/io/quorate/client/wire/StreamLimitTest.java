@@ -72,11 +72,10 @@ class StreamLimitTest {
       assertThat(watches)
           .filteredOn(SignalRecorder::isOver)
           .singleElement()
-          .satisfies(
-              refused ->
-                  assertThat(refused.failure())
-                      .isInstanceOf(ClientException.Refused.class)
-                      .hasMessageContainingAll("allows 2 streams", "--max-concurrent-streams"));
+          .satisfies(refused ->
+              assertThat(refused.failure())
+                  .isInstanceOf(ClientException.Refused.class)
+                  .hasMessageContainingAll("allows 2 streams", "--max-concurrent-streams"));
       Stages.get(client.put("k", "v"));
     }
   }

@@ -100,12 +100,11 @@ class TcpDialTest {
         Socket other = new Socket()) {
       one.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       other.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      assertThatThrownBy(
-              () ->
-                  dial(
-                      true,
-                      (InetSocketAddress) one.getLocalSocketAddress(),
-                      (InetSocketAddress) other.getLocalSocketAddress()))
+      assertThatThrownBy(() ->
+              dial(
+                  true,
+                  (InetSocketAddress) one.getLocalSocketAddress(),
+                  (InetSocketAddress) other.getLocalSocketAddress()))
           .hasMessageContainingAll(":" + one.getLocalPort(), ":" + other.getLocalPort());
     }
   }

@@ -119,13 +119,12 @@ class InspectionModelTest {
     List<Item> expected =
         live(prefix, asked).stream()
             .filter(kv -> text(kv.key()).compareTo(from) >= 0)
-            .map(
-                kv -> {
-                  int at = text(kv.key()).indexOf(separator, prefix.length());
-                  return at < 0
-                      ? new Item(kv.key(), sized(kv))
-                      : new Item(kv.key().slice(0, at + separator.length()), null);
-                })
+            .map(kv -> {
+              int at = text(kv.key()).indexOf(separator, prefix.length());
+              return at < 0
+                  ? new Item(kv.key(), sized(kv))
+                  : new Item(kv.key().slice(0, at + separator.length()), null);
+            })
             .distinct()
             .toList();
     assertThat(list(prefix, from, asked, (page, view) -> page.children(view, bytes(separator))))
@@ -266,12 +265,11 @@ class InspectionModelTest {
   private List<MvccKeyValue> live(String prefix, long asked) {
     return writes.keySet().stream()
         .filter(key -> key.startsWith(prefix))
-        .flatMap(
-            key ->
-                writes.get(key).stream()
-                    .filter(kv -> asked == 0 || kv.modRevision() <= asked)
-                    .reduce((older, newer) -> newer)
-                    .stream())
+        .flatMap(key ->
+            writes.get(key).stream()
+                .filter(kv -> asked == 0 || kv.modRevision() <= asked)
+                .reduce((older, newer) -> newer)
+                .stream())
         .filter(kv -> !kv.isTombstone())
         .toList();
   }

@@ -36,14 +36,13 @@ public final class MemoryDisk implements TestDisk {
     for (SystemTable table : SystemTable.values()) {
       memtable
           .changes(table)
-          .forEach(
-              (key, value) -> {
-                if (value == null) {
-                  tables.get(table).remove(key);
-                } else {
-                  tables.get(table).put(key, value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (value == null) {
+              tables.get(table).remove(key);
+            } else {
+              tables.get(table).put(key, value);
+            }
+          });
     }
   }
 

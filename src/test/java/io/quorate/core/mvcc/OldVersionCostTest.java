@@ -25,13 +25,12 @@ class OldVersionCostTest {
 
   /** Reads {@code prefix} at the revision {@code at}, whose write is the newest one there. */
   private int rowsPassed(String prefix, long at, int keys) {
-    return harness.inView(
-        view -> {
-          List<MvccKeyValue> kvs = RangeReader.execute(view, range(prefix, at)).kvs();
-          assertThat(kvs).hasSize(keys).allMatch(kv -> kv.modRevision() > at - keys);
-          assertThat(kvs).allMatch(kv -> kv.modRevision() <= at);
-          return view.passedRows();
-        });
+    return harness.inView(view -> {
+      List<MvccKeyValue> kvs = RangeReader.execute(view, range(prefix, at)).kvs();
+      assertThat(kvs).hasSize(keys).allMatch(kv -> kv.modRevision() > at - keys);
+      assertThat(kvs).allMatch(kv -> kv.modRevision() <= at);
+      return view.passedRows();
+    });
   }
 
   @Test
@@ -94,10 +93,9 @@ class OldVersionCostTest {
         harness.flush();
       }
     }
-    expected.forEach(
-        (at, revisions) ->
-            assertThat(harness.range(range("k", at)).kvs())
-                .extracting(MvccKeyValue::modRevision)
-                .isEqualTo(revisions));
+    expected.forEach((at, revisions) ->
+        assertThat(harness.range(range("k", at)).kvs())
+            .extracting(MvccKeyValue::modRevision)
+            .isEqualTo(revisions));
   }
 }

@@ -67,11 +67,10 @@ class RowMapTest {
       }
     }
     assertThat(versions).hasSizeGreaterThan(50);
-    versions.forEach(
-        (version, rows) -> {
-          assertThat(rowsFrom(version, Bytes.EMPTY)).containsExactlyElementsOf(rows.values());
-          rows.forEach((key, row) -> assertThat(RowMap.get(version, key)).isSameAs(row));
-        });
+    versions.forEach((version, rows) -> {
+      assertThat(rowsFrom(version, Bytes.EMPTY)).containsExactlyElementsOf(rows.values());
+      rows.forEach((key, row) -> assertThat(RowMap.get(version, key)).isSameAs(row));
+    });
   }
 
   @Test

@@ -101,15 +101,9 @@ public final class StoreScript {
     }
     List<MvccKeyValue> kvs =
         result.kvs().stream()
-            .map(
-                kv ->
-                    new MvccKeyValue(
-                        kv.key(),
-                        kv.createRevision(),
-                        kv.modRevision(),
-                        kv.version(),
-                        kv.value(),
-                        0))
+            .map(kv ->
+                new MvccKeyValue(
+                    kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), kv.value(), 0))
             .toList();
     return new KvOpResult.Range(result.revision(), kvs, result.more(), result.count());
   }

@@ -12,10 +12,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoreScriptTest {
   static Stream<Arguments> scripts() {
     return Script.in("mvcc").stream()
-        .flatMap(
-            file ->
-                List.of(StoreScript.FlushMode.values()).stream()
-                    .map(between -> Arguments.of(file, between)));
+        .flatMap(file ->
+            List.of(StoreScript.FlushMode.values()).stream()
+                .map(between -> Arguments.of(file, between)));
   }
 
   @ParameterizedTest

@@ -159,10 +159,9 @@ final class RaftScript {
 
   private void lose(Script.Command c) {
     int before = queue.size();
-    queue.removeIf(
-        m ->
-            (c.number("to", 0) == 0 || m.to() == c.number("to", 0))
-                && (c.number("from", 0) == 0 || m.from() == c.number("from", 0)));
+    queue.removeIf(m ->
+        (c.number("to", 0) == 0 || m.to() == c.number("to", 0))
+            && (c.number("from", 0) == 0 || m.from() == c.number("from", 0)));
     line("lost " + (before - queue.size()));
   }
 

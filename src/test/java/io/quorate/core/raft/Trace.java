@@ -112,13 +112,12 @@ final class Trace {
     }
     ready
         .reads()
-        .forEach(
-            r ->
-                out.append("  read ")
-                    .append(r.context())
-                    .append(" at ")
-                    .append(r.index())
-                    .append('\n'));
+        .forEach(r ->
+            out.append("  read ")
+                .append(r.context())
+                .append(" at ")
+                .append(r.index())
+                .append('\n'));
     return out.toString();
   }
 

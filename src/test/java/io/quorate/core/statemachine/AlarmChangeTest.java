@@ -101,14 +101,13 @@ class AlarmChangeTest {
     Memtable memtable = machine.switchMemtable();
     memtable
         .changes(SystemTable.ALARM)
-        .forEach(
-            (key, value) -> {
-              if (value == null) {
-                disk.alarms.remove(key);
-              } else {
-                disk.alarms.put(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (value == null) {
+            disk.alarms.remove(key);
+          } else {
+            disk.alarms.put(key, value);
+          }
+        });
     machine = open();
   }
 

@@ -162,10 +162,9 @@ class AuthApplyTest {
     enable();
     assertThat(harness.takeChanges())
         .hasSize(7)
-        .allSatisfy(
-            change ->
-                assertThat(((StateChange.AuthChanged) change).latest().get())
-                    .isSameAs(harness.state().auth()));
+        .allSatisfy(change ->
+            assertThat(((StateChange.AuthChanged) change).latest().get())
+                .isSameAs(harness.state().auth()));
   }
 
   /** The rights at the time of the proposal do not count. */

@@ -51,10 +51,9 @@ class RecentEventsTest {
     add(2, BYTES_MAX);
     assertThat(recent.from()).isGreaterThan(1);
     await()
-        .until(
-            () -> {
-              System.gc();
-              return first.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return first.get() == null;
+        });
   }
 }

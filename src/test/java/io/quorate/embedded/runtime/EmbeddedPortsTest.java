@@ -66,14 +66,13 @@ class EmbeddedPortsTest {
     List<ClusterLayout> chosen = new ArrayList<>();
     try (ServerSocket other = taken()) {
       int port = other.getLocalPort();
-      assertThatThrownBy(
-              () ->
-                  EmbeddedCluster.start(
-                      options,
-                      ignored -> {
-                        chosen.add(with(ClusterLayout.allocate(options), port, true));
-                        return chosen.get(chosen.size() - 1);
-                      }))
+      assertThatThrownBy(() ->
+              EmbeddedCluster.start(
+                  options,
+                  ignored -> {
+                    chosen.add(with(ClusterLayout.allocate(options), port, true));
+                    return chosen.get(chosen.size() - 1);
+                  }))
           .isInstanceOf(QuorateException.class)
           .hasMessageContaining("cannot listen for clients")
           .hasMessageContaining(String.valueOf(port));
@@ -126,11 +125,10 @@ class EmbeddedPortsTest {
     Path member = Files.createDirectory(dir.resolve(ClusterLayout.names(options).get(0)));
     Path saved = Files.writeString(member.resolve("saved.db"), "precious");
     try (ServerSocket other = taken()) {
-      assertThatThrownBy(
-              () ->
-                  EmbeddedCluster.start(
-                      options,
-                      ignored -> with(ClusterLayout.allocate(options), other.getLocalPort(), true)))
+      assertThatThrownBy(() ->
+              EmbeddedCluster.start(
+                  options,
+                  ignored -> with(ClusterLayout.allocate(options), other.getLocalPort(), true)))
           .hasMessageContaining("cannot listen for clients");
     }
     assertThat(saved).hasContent("precious");

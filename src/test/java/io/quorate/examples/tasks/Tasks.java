@@ -97,13 +97,10 @@ final class Tasks {
       Client client, String key, Duration ttl, Consumer<LeaseState.Lost> lost) {
     return client
         .lease(ttl)
-        .thenCompose(
-            lease -> {
-              lease.lost().thenAccept(lost);
-              return client
-                  .put(Put.of(key, "here").withLease(lease.id()))
-                  .thenApply(written -> lease);
-            });
+        .thenCompose(lease -> {
+          lease.lost().thenAccept(lost);
+          return client.put(Put.of(key, "here").withLease(lease.id())).thenApply(written -> lease);
+        });
   }
 
   // end

@@ -33,11 +33,10 @@ class AnsweredCallTest {
       TestCall.stream(server.channel(), "t.T/Large").send(new byte[0]).end();
       await().until(answered::isDone);
       await()
-          .until(
-              () -> {
-                System.gc();
-                return answered.join().refersTo(null);
-              });
+          .until(() -> {
+            System.gc();
+            return answered.join().refersTo(null);
+          });
     }
   }
 }

@@ -74,13 +74,12 @@ class CallMetricsTest {
   private static void awaitHandled(String method, String type, String code, long calls) {
     String handled = "grpc_code=\"" + code + "\"," + labels(method, type);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(page(METRICS))
-                    .contains(
-                        of("grpc_server_handled_total", handled, calls),
-                        of("grpc_server_started_total", labels(method, type), calls),
-                        of("grpc_server_handling_seconds_count", labels(method, type), calls)));
+        .untilAsserted(() ->
+            assertThat(page(METRICS))
+                .contains(
+                    of("grpc_server_handled_total", handled, calls),
+                    of("grpc_server_started_total", labels(method, type), calls),
+                    of("grpc_server_handling_seconds_count", labels(method, type), calls)));
   }
 
   private static void assertMessages(String method, String type, long received, long sent) {
@@ -115,11 +114,9 @@ class CallMetricsTest {
     TestCall.unary(channel, "t.T/Hold", new byte[1], soon).status();
     // The client may have reset the call before the server saw its deadline.
     await()
-        .until(
-            () ->
-                page(METRICS)
-                    .contains(
-                        of("grpc_server_handling_seconds_count", labels("Hold", "unary"), 1)));
+        .until(() ->
+            page(METRICS)
+                .contains(of("grpc_server_handling_seconds_count", labels("Hold", "unary"), 1)));
     assertThat(page(METRICS)).contains(of("grpc_server_started_total", labels("Hold", "unary"), 1));
   }
 
@@ -153,10 +150,9 @@ class CallMetricsTest {
   void countsAStreamThatItsClientCancels() {
     TestCall mute = TestCall.stream(channel, "t.T/Mute").read(2).send(new byte[1]);
     await()
-        .until(
-            () ->
-                page(METRICS)
-                    .contains(of("grpc_server_msg_sent_total", labels("Mute", "bidi_stream"), 2)));
+        .until(() ->
+            page(METRICS)
+                .contains(of("grpc_server_msg_sent_total", labels("Mute", "bidi_stream"), 2)));
     assertThat(page(METRICS))
         .contains(of("grpc_server_handling_seconds_count", labels("Mute", "bidi_stream"), 0));
     mute.cancel();

@@ -96,12 +96,10 @@ class FailingCallTest {
     ConnectionGuard guard = new ConnectionGuard("client:1", aborts::incrementAndGet, () -> false);
     for (Error fatal :
         new Error[] {new OutOfMemoryError(), new NoClassDefFoundError(), new InternalError()}) {
-      assertThatThrownBy(
-              () ->
-                  guard.execute(
-                      () -> {
-                        throw fatal;
-                      }))
+      assertThatThrownBy(() ->
+              guard.execute(() -> {
+                throw fatal;
+              }))
           .isSameAs(fatal);
     }
     assertThat(aborts).hasValue(3);

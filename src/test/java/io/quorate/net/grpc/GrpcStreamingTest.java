@@ -45,18 +45,17 @@ class GrpcStreamingTest {
 
     @Override
     public void onMessage(byte[] message) {
-      within(
-          () -> {
-            String text = new String(message, StandardCharsets.UTF_8);
-            events.add(text);
-            switch (text) {
-              case "bye" -> out.close();
-              case "refuse" -> out.close(EtcdError.PERMISSION_DENIED);
-              case "throw" -> throw EtcdError.COMPACTED.exception();
-              case "hold" -> out.pauseRequests();
-              default -> out.offer(utf8(text.toUpperCase(Locale.ROOT)));
-            }
-          });
+      within(() -> {
+        String text = new String(message, StandardCharsets.UTF_8);
+        events.add(text);
+        switch (text) {
+          case "bye" -> out.close();
+          case "refuse" -> out.close(EtcdError.PERMISSION_DENIED);
+          case "throw" -> throw EtcdError.COMPACTED.exception();
+          case "hold" -> out.pauseRequests();
+          default -> out.offer(utf8(text.toUpperCase(Locale.ROOT)));
+        }
+      });
     }
 
     @Override
@@ -185,16 +184,14 @@ class GrpcStreamingTest {
   void notifiesTheHandlerAtTheDeadline() {
     // On a busy machine, a call may reach its deadline before it reaches the server.
     await()
-        .until(
-            () -> {
-              CallOptions soon = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
-              TestCall call =
-                  new TestCall(
-                      channel, "t.T/Talk", MethodType.BIDI_STREAMING, soon, new Metadata());
-              call.read(2).send(text("hello"));
-              assertThat(call.status().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-              return !opened.isEmpty();
-            });
+        .until(() -> {
+          CallOptions soon = CallOptions.DEFAULT.withDeadlineAfter(300, TimeUnit.MILLISECONDS);
+          TestCall call =
+              new TestCall(channel, "t.T/Talk", MethodType.BIDI_STREAMING, soon, new Metadata());
+          call.read(2).send(text("hello"));
+          assertThat(call.status().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+          return !opened.isEmpty();
+        });
     await().until(() -> opened.element().events.contains("<cancel>"));
     await().until(() -> server.server().pendingCalls() == 0);
   }
@@ -210,15 +207,14 @@ class GrpcStreamingTest {
     // Socket buffers and flow control windows take some messages; then the queue fills.
     await()
         .during(Duration.ofMillis(300))
-        .until(
-            () -> {
-              boolean any = false;
-              while (out.offer(part)) {
-                taken.incrementAndGet();
-                any = true;
-              }
-              return !any;
-            });
+        .until(() -> {
+          boolean any = false;
+          while (out.offer(part)) {
+            taken.incrementAndGet();
+            any = true;
+          }
+          return !any;
+        });
     assertThat(out.queuedBytes()).isGreaterThanOrEqualTo(LIMITS.outboundBytesMax());
     assertThat(out.queuedBytes()).isLessThan(LIMITS.outboundBytesMax() + part.length());
     AtomicInteger called = new AtomicInteger();

@@ -212,13 +212,12 @@ class GrpcUnaryTest {
     HELD.clear();
     // On a busy machine, a call may reach its deadline before it reaches the server.
     await()
-        .until(
-            () -> {
-              CallOptions soon = CallOptions.DEFAULT.withDeadlineAfter(100, TimeUnit.MILLISECONDS);
-              assertThat(TestCall.unary(channel, "t.T/Hold", random(1), soon).status().getCode())
-                  .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
-              return !HELD.isEmpty();
-            });
+        .until(() -> {
+          CallOptions soon = CallOptions.DEFAULT.withDeadlineAfter(100, TimeUnit.MILLISECONDS);
+          assertThat(TestCall.unary(channel, "t.T/Hold", random(1), soon).status().getCode())
+              .isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+          return !HELD.isEmpty();
+        });
     await().untilAsserted(() -> assertThat(server.server().pendingCalls()).isZero());
     assertThat(HELD.remove().isDone()).isTrue();
   }

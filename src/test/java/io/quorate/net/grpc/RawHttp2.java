@@ -121,15 +121,14 @@ public final class RawHttp2 implements AutoCloseable {
   /** The block of a HEADERS frame; without headers that have no value. */
   public static byte[] headerBlock(Map<String, String> headers) {
     ByteArrayOutputStream block = new ByteArrayOutputStream();
-    headers.forEach(
-        (name, value) -> {
-          if (!value.isEmpty()) {
-            // A literal without indexing and without Huffman coding.
-            block.write(0);
-            literal(block, name);
-            literal(block, value);
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (!value.isEmpty()) {
+        // A literal without indexing and without Huffman coding.
+        block.write(0);
+        literal(block, name);
+        literal(block, value);
+      }
+    });
     return block.toByteArray();
   }
 

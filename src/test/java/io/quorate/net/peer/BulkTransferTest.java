@@ -28,11 +28,10 @@ class BulkTransferTest extends PeerFixture {
 
   private static Source<Bytes, NotUsed> chunks(int count, AtomicInteger taken) {
     return Source.range(1, count)
-        .map(
-            i -> {
-              taken.set(i);
-              return CHUNK;
-            });
+        .map(i -> {
+          taken.set(i);
+          return CHUNK;
+        });
   }
 
   /** Counts the received bytes; the result is their number. */
@@ -114,13 +113,12 @@ class BulkTransferTest extends PeerFixture {
       a.connect(b);
       Source<Bytes, NotUsed> broken =
           Source.range(1, 100)
-              .map(
-                  i -> {
-                    if (i == 50) {
-                      throw new IllegalStateException("disk is gone");
-                    }
-                    return CHUNK;
-                  });
+              .map(i -> {
+                if (i == 50) {
+                  throw new IllegalStateException("disk is gone");
+                }
+                return CHUNK;
+              });
       assertThat(failure(a.links.transfer(2, HEADER, broken)))
           .isInstanceOf(LinkException.class)
           .hasMessage("disk is gone");

@@ -65,20 +65,19 @@ class PeerMetricsTest extends PeerFixture {
           .whenComplete((verdict, failure) -> failed.complete(failure));
       assertThat(failed.join()).isInstanceOf(LinkException.class);
       await()
-          .untilAsserted(
-              () -> {
-                assertThat(page(a.links.metrics()))
-                    .contains(
-                        "etcd_network_snapshot_send_success{To=\"2\"} 1\n",
-                        "etcd_network_snapshot_send_failures{To=\"2\"} 1\n",
-                        "etcd_network_snapshot_send_inflights_total{To=\"2\"} 0\n",
-                        "etcd_network_snapshot_send_total_duration_seconds_count{To=\"2\"} 2\n");
-                assertThat(page(b.links.metrics()))
-                    .contains(
-                        "etcd_network_snapshot_receive_success{From=\"1\"} 1\n",
-                        "etcd_network_snapshot_receive_failures{From=\"1\"} 1\n",
-                        "etcd_network_snapshot_receive_inflights_total{From=\"1\"} 0\n");
-              });
+          .untilAsserted(() -> {
+            assertThat(page(a.links.metrics()))
+                .contains(
+                    "etcd_network_snapshot_send_success{To=\"2\"} 1\n",
+                    "etcd_network_snapshot_send_failures{To=\"2\"} 1\n",
+                    "etcd_network_snapshot_send_inflights_total{To=\"2\"} 0\n",
+                    "etcd_network_snapshot_send_total_duration_seconds_count{To=\"2\"} 2\n");
+            assertThat(page(b.links.metrics()))
+                .contains(
+                    "etcd_network_snapshot_receive_success{From=\"1\"} 1\n",
+                    "etcd_network_snapshot_receive_failures{From=\"1\"} 1\n",
+                    "etcd_network_snapshot_receive_inflights_total{From=\"1\"} 0\n");
+          });
       assertThat(b.links.metrics().of(1).receivedBytes.value()).isGreaterThan(30_000);
       assertThat(a.links.metrics().of(2).sentBytes.value()).isGreaterThanOrEqualTo(30_000);
     }

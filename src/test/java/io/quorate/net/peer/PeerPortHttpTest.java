@@ -62,11 +62,10 @@ class PeerPortHttpTest extends PeerFixture {
   @Test
   void answersAClientThatHasClosedItsSide() throws Exception {
     try (TestPeer peer = new TestPeer(system, TestPeer.CLUSTER, 1, 0, TestPeer.PATIENT)) {
-      peer.links.serveHttp(
-          remote ->
-              Flow.of(ByteString.class)
-                  .fold(ByteString.emptyByteString(), ByteString::concat)
-                  .delay(Duration.ofMillis(50), DelayOverflowStrategy.backpressure()));
+      peer.links.serveHttp(remote ->
+          Flow.of(ByteString.class)
+              .fold(ByteString.emptyByteString(), ByteString::concat)
+              .delay(Duration.ofMillis(50), DelayOverflowStrategy.backpressure()));
       try (Socket http = open(peer)) {
         send(http, "GET /");
         http.shutdownOutput();

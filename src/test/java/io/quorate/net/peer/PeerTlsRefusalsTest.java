@@ -75,10 +75,9 @@ class PeerTlsRefusalsTest extends PeerFixture {
       String inThere = "peer connection was refused: " + url + ": ";
       List<String> allowed = List.of(inHere, inThere + there, inThere + alert);
       await()
-          .until(
-              () ->
-                  log.withValues().stream().anyMatch(line -> line.startsWith(inThere))
-                      && (here.isEmpty() || log.withValues().contains(inHere)));
+          .until(() ->
+              log.withValues().stream().anyMatch(line -> line.startsWith(inThere))
+                  && (here.isEmpty() || log.withValues().contains(inHere)));
       assertThat(log.withValues())
           .hasSizeLessThanOrEqualTo(2)
           .allMatch(line -> allowed.stream().anyMatch(line::startsWith));

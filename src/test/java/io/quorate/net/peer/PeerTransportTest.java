@@ -329,12 +329,11 @@ class PeerTransportTest extends PeerFixture {
         b.links.connect(1, List.of(a.url()));
         await()
             .pollInterval(Duration.ofMillis(1))
-            .until(
-                () -> {
-                  a.links.send(heartbeat(1, 2, 1));
-                  b.links.send(heartbeat(2, 1, 1));
-                  return !a.messages.isEmpty() && !b.messages.isEmpty();
-                });
+            .until(() -> {
+              a.links.send(heartbeat(1, 2, 1));
+              b.links.send(heartbeat(2, 1, 1));
+              return !a.messages.isEmpty() && !b.messages.isEmpty();
+            });
         assertThat(a.links.metrics().of(2).disconnects.value()).isZero();
         assertThat(b.links.metrics().of(1).disconnects.value()).isZero();
       }
@@ -437,23 +436,22 @@ class PeerTransportTest extends PeerFixture {
       try (Socket lost = acceptUntil(proxy, ConnectionType.RAFT)) {
         await()
             .pollInterval(Duration.ofMillis(1))
-            .until(
-                () -> {
-                  Socket next = proxy.accept();
-                  probes.add(next);
-                  try {
-                    if (Preface.decode(RawPeerSocket.read(next)).type() == ConnectionType.RAFT) {
-                      return true;
-                    }
-                    // Each probe is answered only when three more have been dialled.
-                    if (probes.size() > 3) {
-                      RawPeerSocket.write(probes.get(probes.size() - 4), Preface.accepted(0));
-                    }
-                  } catch (IOException replaced) {
-                    // Only some probes stay that long.
-                  }
-                  return false;
-                });
+            .until(() -> {
+              Socket next = proxy.accept();
+              probes.add(next);
+              try {
+                if (Preface.decode(RawPeerSocket.read(next)).type() == ConnectionType.RAFT) {
+                  return true;
+                }
+                // Each probe is answered only when three more have been dialled.
+                if (probes.size() > 3) {
+                  RawPeerSocket.write(probes.get(probes.size() - 4), Preface.accepted(0));
+                }
+              } catch (IOException replaced) {
+                // Only some probes stay that long.
+              }
+              return false;
+            });
         RawPeerSocket.awaitEnd(lost);
       }
     } finally {

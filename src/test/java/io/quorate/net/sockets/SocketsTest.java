@@ -166,10 +166,9 @@ class SocketsTest {
   void aFailureOfTheStreamResetsTheConnection() throws Exception {
     Flow<ByteString, ByteString, ?> failing =
         Flow.of(ByteString.class)
-            .map(
-                bytes -> {
-                  throw new IllegalStateException("no answer");
-                });
+            .map(bytes -> {
+              throw new IllegalStateException("no answer");
+            });
     Sockets.Listener listener = listen(SYSTEM, ANY_PORT, true, failing);
     try (Socket client = new Socket()) {
       client.connect(listener.address());

@@ -129,11 +129,10 @@ class TlsStageTest {
   /** Splits each element at a random place. */
   private Flow<ByteString, ByteString, NotUsed> fragment() {
     return Flow.of(ByteString.class)
-        .mapConcat(
-            bytes -> {
-              int at = random.nextInt(bytes.size() + 1);
-              return List.of(bytes.take(at), bytes.drop(at));
-            })
+        .mapConcat(bytes -> {
+          int at = random.nextInt(bytes.size() + 1);
+          return List.of(bytes.take(at), bytes.drop(at));
+        })
         .filter(bytes -> !bytes.isEmpty());
   }
 
@@ -167,17 +166,16 @@ class TlsStageTest {
 
   private Source<ByteString, NotUsed> pieces(ByteString all) {
     return Source.single(all)
-        .mapConcat(
-            bytes -> {
-              List<ByteString> pieces = new ArrayList<>();
-              ByteString left = bytes;
-              while (!left.isEmpty()) {
-                int size = Math.min(left.size(), 1 + random.nextInt(100_000));
-                pieces.add(left.take(size));
-                left = left.drop(size);
-              }
-              return pieces;
-            });
+        .mapConcat(bytes -> {
+          List<ByteString> pieces = new ArrayList<>();
+          ByteString left = bytes;
+          while (!left.isEmpty()) {
+            int size = Math.min(left.size(), 1 + random.nextInt(100_000));
+            pieces.add(left.take(size));
+            left = left.drop(size);
+          }
+          return pieces;
+        });
   }
 
   @ParameterizedTest

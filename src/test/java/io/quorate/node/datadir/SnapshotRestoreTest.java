@@ -164,12 +164,11 @@ class SnapshotRestoreTest {
       assertThat(table(view, SystemTable.MEMBER))
           .containsExactlyElementsOf(
               initial.stream()
-                  .map(
-                      f ->
-                          Bytes.ofLong(f.id())
-                              + "="
-                              + new ClusterMember(f.id(), f.name(), f.peerUrls(), List.of(), false)
-                                  .encode())
+                  .map(f ->
+                      Bytes.ofLong(f.id())
+                          + "="
+                          + new ClusterMember(f.id(), f.name(), f.peerUrls(), List.of(), false)
+                              .encode())
                   .toList());
       TreeSet<Long> voters = new TreeSet<>();
       initial.forEach(member -> voters.add(member.id()));

@@ -73,11 +73,10 @@ class EtcdSnapshotTest {
       assertThat(meta.compacted()).isEqualTo(12);
       StoreView view =
           new StoreView(new KvStore(meta.revision(), meta.compacted(), 0).memtables(), disk);
-      HASHES.forEach(
-          (revision, hash) ->
-              assertThat(KeyValueHash.of(view, meta.compacted(), revision).hash())
-                  .as("hash at revision %d", revision)
-                  .isEqualTo(hash.intValue()));
+      HASHES.forEach((revision, hash) ->
+          assertThat(KeyValueHash.of(view, meta.compacted(), revision).hash())
+              .as("hash at revision %d", revision)
+              .isEqualTo(hash.intValue()));
     }
   }
 

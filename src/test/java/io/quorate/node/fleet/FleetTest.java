@@ -62,14 +62,13 @@ class FleetTest {
     awaitTogether(1, 2, 3);
     for (Fleet fleet : fleets.values()) {
       await()
-          .untilAsserted(
-              () -> {
-                assertThat(fleet.view().leader()).isEqualTo(2);
-                assertThat(fleet.view().term()).isEqualTo(5);
-                assertThat(fleet.view().members())
-                    .extracting(seen -> seen.last() == null ? 0 : seen.last().raft().applied())
-                    .containsExactly(101L, 102L, 103L);
-              });
+          .untilAsserted(() -> {
+            assertThat(fleet.view().leader()).isEqualTo(2);
+            assertThat(fleet.view().term()).isEqualTo(5);
+            assertThat(fleet.view().members())
+                .extracting(seen -> seen.last() == null ? 0 : seen.last().raft().applied())
+                .containsExactly(101L, 102L, 103L);
+          });
     }
   }
 
@@ -80,9 +79,8 @@ class FleetTest {
     long begin = System.nanoTime();
     Set<Long> heard = new HashSet<>();
     await()
-        .until(
-            () ->
-                heard.add(fleets.get(1L).view().members().get(1).heardNanos()) && heard.size() > 8);
+        .until(() ->
+            heard.add(fleets.get(1L).view().members().get(1).heardNanos()) && heard.size() > 8);
     // Up to three of the eight reports may still be news.
     assertThat(Duration.ofNanos(System.nanoTime() - begin))
         .isGreaterThan(QUICK.repeatInterval().multipliedBy(4));
@@ -154,10 +152,9 @@ class FleetTest {
       group.add(3);
       start(3, Optional.empty());
       await()
-          .until(
-              () ->
-                  fleets.get(1L).view().members().stream()
-                      .anyMatch(seen -> seen.id() == 3 && seen.isServing()));
+          .until(() ->
+              fleets.get(1L).view().members().stream()
+                  .anyMatch(seen -> seen.id() == 3 && seen.isServing()));
       awaitTogether(1, 2, 3);
     } finally {
       for (Socket socket : silent) {
@@ -272,10 +269,9 @@ class FleetTest {
     fleets.remove(1L).stop().toCompletableFuture().join();
     startAtAnyPort(1);
     await()
-        .until(
-            () ->
-                fleets.get(1L).view().members().stream().filter(seen -> seen.last() != null).count()
-                    == 3);
+        .until(() ->
+            fleets.get(1L).view().members().stream().filter(seen -> seen.last() != null).count()
+                == 3);
     awaitTogether(1, 2, 3);
     assertThat(fleets.get(2L).view().members().get(0).address())
         .isEqualTo(HERE + ":" + group.announced.get(1L));
@@ -383,16 +379,13 @@ class FleetTest {
 
   private void awaitTogether(long... members) {
     await()
-        .until(
-            () ->
-                Arrays.stream(members)
-                    .allMatch(
-                        from -> {
-                          FleetView view = fleets.get(from).view();
-                          return view.size() == members.length
-                              && Arrays.stream(members)
-                                  .allMatch(to -> reach(from, to) == Reach.REACHABLE);
-                        }));
+        .until(() ->
+            Arrays.stream(members)
+                .allMatch(from -> {
+                  FleetView view = fleets.get(from).view();
+                  return view.size() == members.length
+                      && Arrays.stream(members).allMatch(to -> reach(from, to) == Reach.REACHABLE);
+                }));
   }
 
   private Reach reach(long from, long to) {

@@ -134,13 +134,12 @@ class ClusterMembersTest {
         JoinInquiry inquiry = new JoinInquiry(List.of(silent, refuses, late), patient)) {
       CompletableFuture<ClusterMembers> answer = inquiry.start(WaitLimit.MAX);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(inquiry.reasons().split("; "))
-                      .containsExactly(
-                          silent + ": no response",
-                          refuses + ": no",
-                          late + ": dial tcp 127.0.0.1:" + port + ": connection refused"));
+          .untilAsserted(() ->
+              assertThat(inquiry.reasons().split("; "))
+                  .containsExactly(
+                      silent + ": no response",
+                      refuses + ": no",
+                      late + ": dial tcp 127.0.0.1:" + port + ": connection refused"));
       await().until(() -> log.lines().size() >= 2);
       Bytes members = new ClusterMembers(CLUSTER, 0, List.of(), List.of()).encode();
       listen(3, CompletableFuture.completedFuture(PeerRequest.wrap(members, null)), port);

@@ -102,120 +102,110 @@ class JournalActorTest {
 
   @Test
   void recoversAnEmptyLog() {
-    run(
-        member ->
-            assertThat(member.recovered())
-                .isEqualTo(
-                    new LogContent(HardState.INITIAL, LogOutline.of(0, 0), List.of(), null, 0)));
+    run(member ->
+        assertThat(member.recovered())
+            .isEqualTo(new LogContent(HardState.INITIAL, LogOutline.of(0, 0), List.of(), null, 0)));
   }
 
   @Test
   void recoversWhatWasConfirmed() {
     Membership members = Membership.of(Set.of(1L, 2L, 3L));
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 5);
-          member.tell(new JournalActor.NoteMembership(2, members));
-          member.append(2, 2, 4, 6);
-          member.tell(new JournalActor.Append(3, new HardState(3, 2, 5), 7, List.of()));
-          member.expectPersisted(1);
-          member.expectPersisted(2);
-          member.expectPersisted(3);
-        });
-    run(
-        member -> {
-          LogContent recovered = member.recovered();
-          assertThat(recovered.hardState()).isEqualTo(new HardState(3, 2, 5));
-          assertThat(recovered.entries())
-              .isEqualTo(
-                  Stream.concat(entries(1, 1, 3).stream(), entries(2, 4, 6).stream()).toList());
-          assertThat(recovered.members()).isEqualTo(members);
-          assertThat(recovered.membersIndex()).isEqualTo(2);
-        });
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 5);
+      member.tell(new JournalActor.NoteMembership(2, members));
+      member.append(2, 2, 4, 6);
+      member.tell(new JournalActor.Append(3, new HardState(3, 2, 5), 7, List.of()));
+      member.expectPersisted(1);
+      member.expectPersisted(2);
+      member.expectPersisted(3);
+    });
+    run(member -> {
+      LogContent recovered = member.recovered();
+      assertThat(recovered.hardState()).isEqualTo(new HardState(3, 2, 5));
+      assertThat(recovered.entries())
+          .isEqualTo(Stream.concat(entries(1, 1, 3).stream(), entries(2, 4, 6).stream()).toList());
+      assertThat(recovered.members()).isEqualTo(members);
+      assertThat(recovered.membersIndex()).isEqualTo(2);
+    });
   }
 
   @Test
   void replacesTheLogByASnapshot() {
     Membership members = Membership.of(Set.of(7L));
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 5);
-          member.tell(
-              new JournalActor.Reset(2, new HardState(4, 0, 90), new SnapshotMeta(90, 3, members)));
-          member.append(3, 4, 91, 92);
-          member.expectPersisted(1);
-          member.expectPersisted(2);
-          member.expectPersisted(3);
-        });
-    run(
-        member ->
-            assertThat(member.recovered())
-                .isEqualTo(
-                    new LogContent(
-                        new HardState(4, 1, 0),
-                        LogOutline.of(90, 3),
-                        entries(4, 91, 92),
-                        members,
-                        90)));
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 5);
+      member.tell(
+          new JournalActor.Reset(2, new HardState(4, 0, 90), new SnapshotMeta(90, 3, members)));
+      member.append(3, 4, 91, 92);
+      member.expectPersisted(1);
+      member.expectPersisted(2);
+      member.expectPersisted(3);
+    });
+    run(member ->
+        assertThat(member.recovered())
+            .isEqualTo(
+                new LogContent(
+                    new HardState(4, 1, 0),
+                    LogOutline.of(90, 3),
+                    entries(4, 91, 92),
+                    members,
+                    90)));
   }
 
   @Test
   void groupsRequestsThatArriveDuringAWrite() {
-    run(
-        member -> {
-          member.recovered();
-          AtomicInteger syncs = new AtomicInteger();
-          CountDownLatch firstSynced = new CountDownLatch(1);
-          CountDownLatch goOn = new CountDownLatch(1);
-          member
-              .log()
-              .observeWrites(
-                  (bytes, writeNanos, syncNanos) -> {
-                    syncs.incrementAndGet();
-                    firstSynced.countDown();
-                    awaitLatch(goOn);
-                  });
-          member.append(1, 1, 1, 1);
-          awaitLatch(firstSynced);
-          for (int index = 2; index <= 200; index++) {
-            member.append(index, 1, index, index);
-          }
-          try {
-            member.awaitTaken();
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-          goOn.countDown();
-          for (int ticket = 1; ticket <= 200; ticket++) {
-            member.expectPersisted(ticket);
-          }
-          assertThat(syncs).hasValue(2);
-        });
+    run(member -> {
+      member.recovered();
+      AtomicInteger syncs = new AtomicInteger();
+      CountDownLatch firstSynced = new CountDownLatch(1);
+      CountDownLatch goOn = new CountDownLatch(1);
+      member
+          .log()
+          .observeWrites((bytes, writeNanos, syncNanos) -> {
+            syncs.incrementAndGet();
+            firstSynced.countDown();
+            awaitLatch(goOn);
+          });
+      member.append(1, 1, 1, 1);
+      awaitLatch(firstSynced);
+      for (int index = 2; index <= 200; index++) {
+        member.append(index, 1, index, index);
+      }
+      try {
+        member.awaitTaken();
+      } catch (Exception e) {
+        throw new IllegalStateException(e);
+      }
+      goOn.countDown();
+      for (int ticket = 1; ticket <= 200; ticket++) {
+        member.expectPersisted(ticket);
+      }
+      assertThat(syncs).hasValue(2);
+    });
     run(member -> assertThat(member.recovered().entries()).isEqualTo(entries(1, 1, 200)));
   }
 
   @Test
   void compactsWholeSegmentsAndReadsTheRestBack() {
-    run(
-        member -> {
-          member.recovered();
-          for (int index = 1; index <= 500; index++) {
-            member.append(index, 1, index, index);
-            member.expectPersisted(index);
-          }
-          member.tell(new JournalActor.CompactTo(300, 300));
-          LogReader reader = member.journals().reader();
-          assertThat(reader).isNotNull();
-          await().untilAsserted(() -> assertThat(reader.firstIndex()).isBetween(200L, 301L));
-          await().until(() -> Files.exists(directory.resolve("journal").resolve("synced")));
-          try {
-            assertThat(reader.read(301, 500, NO_BOUND)).isEqualTo(entries(1, 301, 500));
-          } catch (IOException e) {
-            throw new IllegalStateException(e);
-          }
-        });
+    run(member -> {
+      member.recovered();
+      for (int index = 1; index <= 500; index++) {
+        member.append(index, 1, index, index);
+        member.expectPersisted(index);
+      }
+      member.tell(new JournalActor.CompactTo(300, 300));
+      LogReader reader = member.journals().reader();
+      assertThat(reader).isNotNull();
+      await().untilAsserted(() -> assertThat(reader.firstIndex()).isBetween(200L, 301L));
+      await().until(() -> Files.exists(directory.resolve("journal").resolve("synced")));
+      try {
+        assertThat(reader.read(301, 500, NO_BOUND)).isEqualTo(entries(1, 301, 500));
+      } catch (IOException e) {
+        throw new IllegalStateException(e);
+      }
+    });
     run(
         300,
         NO_BOUND,
@@ -231,14 +221,13 @@ class JournalActorTest {
 
   @Test
   void recoversOnlyTheTailOfALongLog() {
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 100_000);
-          member.append(2, 1, 100_001, 200_000);
-          member.expectPersisted(1);
-          member.expectPersisted(2);
-        });
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 100_000);
+      member.append(2, 1, 100_001, 200_000);
+      member.expectPersisted(1);
+      member.expectPersisted(2);
+    });
     run(
         199_000,
         3200,
@@ -252,14 +241,13 @@ class JournalActorTest {
 
   @Test
   void leavesAppliedEntriesInTheJournal() {
-    run(
-        member -> {
-          member.recovered();
-          for (int term = 1; term <= 3; term++) {
-            member.append(term, term, term * 1000 - 999, term * 1000);
-            member.expectPersisted(term);
-          }
-        });
+    run(member -> {
+      member.recovered();
+      for (int term = 1; term <= 3; term++) {
+        member.append(term, term, term * 1000 - 999, term * 1000);
+        member.expectPersisted(term);
+      }
+    });
     run(
         2500,
         NO_BOUND,
@@ -274,14 +262,13 @@ class JournalActorTest {
 
   @Test
   void reportsWhyTheJournalCannotBeRead() throws IOException {
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 5);
-          member.expectPersisted(1);
-          member.append(2, 1, 6, 6);
-          member.expectPersisted(2);
-        });
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 5);
+      member.expectPersisted(1);
+      member.append(2, 1, 6, 6);
+      member.expectPersisted(2);
+    });
     Path segment;
     try (Stream<Path> files = Files.list(directory.resolve("journal"))) {
       segment = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
@@ -289,35 +276,33 @@ class JournalActorTest {
     byte[] bytes = Files.readAllBytes(segment);
     bytes[200] ^= 1;
     Files.write(segment, bytes);
-    run(
-        member -> {
-          Throwable cause =
-              member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX).cause();
-          assertThat(cause)
-              .isInstanceOf(CorruptJournalException.class)
-              .hasMessageContaining(segment.toString());
-          member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
-        });
+    run(member -> {
+      Throwable cause =
+          member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX).cause();
+      assertThat(cause)
+          .isInstanceOf(CorruptJournalException.class)
+          .hasMessageContaining(segment.toString());
+      member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
+    });
   }
 
   @Test
   void stopsWhenAWriteFails() {
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 1);
-          member.expectPersisted(1);
-          try {
-            member.log().close();
-          } catch (IOException e) {
-            throw new IllegalStateException(e);
-          }
-          member.append(2, 1, 2, 2);
-          member.append(3, 1, 3, 3);
-          assertThat(member.probe.receiveMessage(WaitLimit.MAX))
-              .isInstanceOf(JournalActor.Failed.class);
-          member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
-        });
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 1);
+      member.expectPersisted(1);
+      try {
+        member.log().close();
+      } catch (IOException e) {
+        throw new IllegalStateException(e);
+      }
+      member.append(2, 1, 2, 2);
+      member.append(3, 1, 3, 3);
+      assertThat(member.probe.receiveMessage(WaitLimit.MAX))
+          .isInstanceOf(JournalActor.Failed.class);
+      member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
+    });
   }
 
   @Test
@@ -328,29 +313,27 @@ class JournalActorTest {
         };
     Bytes login = CommandCodec.encode(1, new StateMachineCommand.Login("a", ""));
     LogEntry entry = new LogEntry(1, 1, LogEntry.Kind.NORMAL, login);
-    run(
-        member -> {
-          member.recovered();
-          member.tell(new JournalActor.Append(1, new HardState(1, 1, 0), 1, List.of(entry)));
-          JournalActor.Failed failed =
-              member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX);
-          assertThat(failed.cause()).hasMessageContaining("no space for version 2");
-          member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
-        });
+    run(member -> {
+      member.recovered();
+      member.tell(new JournalActor.Append(1, new HardState(1, 1, 0), 1, List.of(entry)));
+      JournalActor.Failed failed =
+          member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX);
+      assertThat(failed.cause()).hasMessageContaining("no space for version 2");
+      member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
+    });
     run(member -> assertThat(member.recovered().lastIndex()).isZero());
   }
 
   @Test
   void stopsWhenAWriteIsTooLarge() {
-    run(
-        member -> {
-          member.recovered();
-          member.append(1, 1, 1, 2_000_000);
-          JournalActor.Failed failed =
-              member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX);
-          assertThat(failed.cause()).hasMessageContaining("at most");
-          member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
-        });
+    run(member -> {
+      member.recovered();
+      member.append(1, 1, 1, 2_000_000);
+      JournalActor.Failed failed =
+          member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX);
+      assertThat(failed.cause()).hasMessageContaining("at most");
+      member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
+    });
   }
 
   private void run(Consumer<Member> life) {

@@ -118,14 +118,13 @@ class StoreReaderTest {
     }
     List<Long> revisions = new ArrayList<>();
     KeyValueHash hash =
-        reader.readRestartable(
-            view -> {
-              revisions.add(view.revision());
-              // Neither attempt sees these writes.
-              writeAndCheckpoint();
-              writeAndCheckpoint();
-              return KeyValueHash.of(view, view.compacted(), 51);
-            });
+        reader.readRestartable(view -> {
+          revisions.add(view.revision());
+          // Neither attempt sees these writes.
+          writeAndCheckpoint();
+          writeAndCheckpoint();
+          return KeyValueHash.of(view, view.compacted(), 51);
+        });
     assertThat(revisions).containsExactly(51L, 53L);
     assertThat(hash).isEqualTo(reader.read(view -> KeyValueHash.of(view, view.compacted(), 51)));
   }
@@ -209,16 +208,15 @@ class StoreReaderTest {
     long compacted = keys.compacted();
     Memtable memtable = keys.switchMemtable();
     reader.publish(keys.memtables());
-    return checkpoints.submit(
-        () -> {
-          disk.write(memtable, revision, compacted);
-          if (compactAt > 0) {
-            disk.compact(compacted, 1000);
-          }
-          if (number % 8 == 7) {
-            disk.defragment();
-          }
-        });
+    return checkpoints.submit(() -> {
+      disk.write(memtable, revision, compacted);
+      if (compactAt > 0) {
+        disk.compact(compacted, 1000);
+      }
+      if (number % 8 == 7) {
+        disk.defragment();
+      }
+    });
   }
 
   private void readUntilStopped() {

@@ -113,15 +113,14 @@ class PreparedStoreTest {
   @Test
   void refusesACopyWithAFlippedBit() throws IOException {
     PreparedStore receiver = startReceiver();
-    assertThatThrownBy(
-            () ->
-                receiver.copy(
-                    converted,
-                    offset -> {
-                      byte[] bytes = chunk(offset).toArray();
-                      bytes[bytes.length / 2] ^= 1;
-                      return Bytes.wrap(bytes);
-                    }))
+    assertThatThrownBy(() ->
+            receiver.copy(
+                converted,
+                offset -> {
+                  byte[] bytes = chunk(offset).toArray();
+                  bytes[bytes.length / 2] ^= 1;
+                  return Bytes.wrap(bytes);
+                }))
         .hasMessageContaining("wrong checksum");
     assertThat(receiver.status().prepared()).isEmpty();
   }

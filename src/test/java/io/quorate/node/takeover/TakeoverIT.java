@@ -200,10 +200,9 @@ class TakeoverIT {
         .until(() -> Files.exists(step) || Files.exists(member.resolve("identity")));
     quorate.forEach(each -> ProcessHandle.of(each.pid()).ifPresent(ProcessHandle::destroyForcibly));
     await()
-        .until(
-            () ->
-                starts.stream().allMatch(CompletableFuture::isDone)
-                    && quorate.stream().noneMatch(ServerProcess::isAlive));
+        .until(() ->
+            starts.stream().allMatch(CompletableFuture::isDone)
+                && quorate.stream().noneMatch(ServerProcess::isAlive));
   }
 
   /** The hash on which all members agree. */

@@ -148,14 +148,12 @@ class TakeoverTest {
     StoreMeta meta =
         takeOver(
             IntStream.rangeClosed(1, 3)
-                .mapToObj(
-                    id ->
-                        member(id, 3)
-                            .v2Store(
-                                1,
-                                List.of(
-                                    attributes(1, false), attributes(2, true), attributes(3, true)))
-                            .row("meta", Bytes.utf8("confState"), Bytes.utf8("{\"voters\":[1,2]}")))
+                .mapToObj(id ->
+                    member(id, 3)
+                        .v2Store(
+                            1,
+                            List.of(attributes(1, false), attributes(2, true), attributes(3, true)))
+                        .row("meta", Bytes.utf8("confState"), Bytes.utf8("{\"voters\":[1,2]}")))
                 .toList());
     assertThat(meta.membership().voters()).containsExactly(1L, 2L);
     assertThat(meta.membership().learners()).containsExactly(3L);

@@ -31,11 +31,10 @@ class BulkWorkThrottleTest {
   }
 
   private CompletionStage<String> work(BulkWorkThrottle by, int tookMillis) {
-    return by.run(
-        () -> {
-          millis += tookMillis;
-          return "done";
-        });
+    return by.run(() -> {
+      millis += tookMillis;
+      return "done";
+    });
   }
 
   @Test

@@ -36,11 +36,10 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = quietPool(1, 1);
     CompletableFuture<Integer> urgent = new CompletableFuture<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.execute(() -> RelayPool.runLongTask(() -> done.complete(get(urgent))));
-          pool.urgent().execute(() -> pool.urgent().execute(() -> urgent.complete(1)));
-        });
+    pool.execute(() -> {
+      pool.execute(() -> RelayPool.runLongTask(() -> done.complete(get(urgent))));
+      pool.urgent().execute(() -> pool.urgent().execute(() -> urgent.complete(1)));
+    });
     assertThat(get(done)).isEqualTo(1);
   }
 
@@ -78,15 +77,13 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = quietPool(2, 0);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.execute(
-              () -> {
-                order.add("other");
-                done.complete(0);
-              });
-          pool.urgent().execute(() -> order.add("urgent"));
-        });
+    pool.execute(() -> {
+      pool.execute(() -> {
+        order.add("other");
+        done.complete(0);
+      });
+      pool.urgent().execute(() -> order.add("urgent"));
+    });
     get(done);
     assertThat(order).containsExactly("urgent", "other");
   }
@@ -96,15 +93,14 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.urgent().execute(() -> order.add("urgent"));
-          for (int i = 0; i < 3; i++) {
-            pool.execute(() -> order.add("other"));
-          }
-          pool.execute(() -> done.complete(0));
-          RelayPool.releaseUrgent();
-        });
+    pool.execute(() -> {
+      pool.urgent().execute(() -> order.add("urgent"));
+      for (int i = 0; i < 3; i++) {
+        pool.execute(() -> order.add("other"));
+      }
+      pool.execute(() -> done.complete(0));
+      RelayPool.releaseUrgent();
+    });
     get(done);
     assertThat(order).containsExactly("urgent", "other", "other", "other");
   }
@@ -132,11 +128,10 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
             }
           }
         };
-    pool.execute(
-        () -> {
-          pool.poller().execute(() -> polled.complete(get(second)));
-          busy.run();
-        });
+    pool.execute(() -> {
+      pool.poller().execute(() -> polled.complete(get(second)));
+      busy.run();
+    });
     assertThat(get(polled)).isEqualTo(1);
   }
 
@@ -160,14 +155,12 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     CountDownLatch begun = new CountDownLatch(1);
     CompletableFuture<Integer> other = new CompletableFuture<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () ->
-            done.complete(
-                blocking(
-                    () -> {
-                      begun.countDown();
-                      return get(other);
-                    })));
+    pool.execute(() ->
+        done.complete(
+            blocking(() -> {
+              begun.countDown();
+              return get(other);
+            })));
     begun.await();
     pool.execute(() -> other.complete(1));
     assertThat(get(done)).isEqualTo(1);
@@ -182,19 +175,17 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     ConcurrentLinkedQueue<String> ran = new ConcurrentLinkedQueue<>();
     CountDownLatch put = new CountDownLatch(1);
     CountDownLatch ordinary = new CountDownLatch(1);
-    pool.execute(
-        () -> {
-          begun.countDown();
-          awaitLatch(put);
-          before.complete(List.copyOf(ran));
-          get(urgent);
-        });
+    pool.execute(() -> {
+      begun.countDown();
+      awaitLatch(put);
+      before.complete(List.copyOf(ran));
+      get(urgent);
+    });
     begun.await();
-    pool.execute(
-        () -> {
-          ran.add("ordinary");
-          ordinary.countDown();
-        });
+    pool.execute(() -> {
+      ran.add("ordinary");
+      ordinary.countDown();
+    });
     put.countDown();
     assertThat(get(before)).isEmpty();
     pool.urgent().execute(() -> urgent.complete(1));
@@ -206,17 +197,16 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          // The first task runs next, the others wait.
-          for (int i = 0; i < 3; i++) {
-            pool.urgent().execute(() -> order.add("urgent"));
-          }
-          for (int i = 0; i < 3; i++) {
-            pool.execute(() -> order.add("other"));
-          }
-          pool.execute(() -> done.complete(0));
-        });
+    pool.execute(() -> {
+      // The first task runs next, the others wait.
+      for (int i = 0; i < 3; i++) {
+        pool.urgent().execute(() -> order.add("urgent"));
+      }
+      for (int i = 0; i < 3; i++) {
+        pool.execute(() -> order.add("other"));
+      }
+      pool.execute(() -> done.complete(0));
+    });
     get(done);
     assertThat(order).containsExactly("urgent", "urgent", "other", "urgent", "other", "other");
   }
@@ -226,17 +216,15 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Integer> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.poller()
-              .execute(
-                  () -> {
-                    order.add("poll");
-                    done.complete(0);
-                  });
-          pool.execute(() -> order.add("handed on"));
-          pool.execute(() -> order.add("queued"));
-        });
+    pool.execute(() -> {
+      pool.poller()
+          .execute(() -> {
+            order.add("poll");
+            done.complete(0);
+          });
+      pool.execute(() -> order.add("handed on"));
+      pool.execute(() -> order.add("queued"));
+    });
     get(done);
     assertThat(order).containsExactly("handed on", "queued", "poll");
   }
@@ -247,11 +235,10 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     CompletableFuture<Thread> polled = new CompletableFuture<>();
     CompletableFuture<Thread> next = new CompletableFuture<>();
     pool.poller()
-        .execute(
-            () -> {
-              polled.complete(Thread.currentThread());
-              pool.execute(() -> next.complete(Thread.currentThread()));
-            });
+        .execute(() -> {
+          polled.complete(Thread.currentThread());
+          pool.execute(() -> next.complete(Thread.currentThread()));
+        });
     assertThat(get(next)).isSameAs(get(polled));
   }
 
@@ -262,11 +249,10 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     CompletableFuture<Integer> ready = new CompletableFuture<>();
     CompletableFuture<Integer> found = new CompletableFuture<>();
     pool.poller()
-        .execute(
-            () -> {
-              begun.countDown();
-              found.complete(get(ready));
-            });
+        .execute(() -> {
+          begun.countDown();
+          found.complete(get(ready));
+        });
     awaitLatch(begun);
     pool.execute(() -> pool.execute(() -> ready.complete(1)));
     assertThat(get(found)).isEqualTo(1);
@@ -289,12 +275,11 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
             }
           }
         };
-    pool.execute(
-        () -> {
-          pool.poller().execute(() -> polled.complete(tasks.get()));
-          pool.execute(busy);
-          pool.execute(busy);
-        });
+    pool.execute(() -> {
+      pool.poller().execute(() -> polled.complete(tasks.get()));
+      pool.execute(busy);
+      pool.execute(busy);
+    });
     assertThat(get(polled))
         .isLessThanOrEqualTo((RelayPool.RELAYS_MAX + 1) * (RelayPool.TASKS_BETWEEN_POLLS + 1));
   }
@@ -304,13 +289,12 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.execute(() -> done.complete(order.add("next")));
-          pool.execute(() -> order.add("waiting"));
-          pool.poller().execute(() -> order.add("poll"));
-          clock.addAndGet(RelayPool.SLICE_NANOS);
-        });
+    pool.execute(() -> {
+      pool.execute(() -> done.complete(order.add("next")));
+      pool.execute(() -> order.add("waiting"));
+      pool.poller().execute(() -> order.add("poll"));
+      clock.addAndGet(RelayPool.SLICE_NANOS);
+    });
     get(done);
     assertThat(order).containsExactly("poll", "waiting", "next");
   }
@@ -320,14 +304,13 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          pool.execute(() -> order.add("first"));
-          pool.execute(() -> clock.addAndGet(RelayPool.SLICE_NANOS));
-          pool.execute(() -> order.add("overtaken"));
-          pool.timely().execute(() -> order.add("timely"));
-          pool.execute(() -> done.complete(true));
-        });
+    pool.execute(() -> {
+      pool.execute(() -> order.add("first"));
+      pool.execute(() -> clock.addAndGet(RelayPool.SLICE_NANOS));
+      pool.execute(() -> order.add("overtaken"));
+      pool.timely().execute(() -> order.add("timely"));
+      pool.execute(() -> done.complete(true));
+    });
     get(done);
     assertThat(order).containsExactly("first", "timely", "overtaken");
   }
@@ -338,12 +321,11 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
     ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     pool.poller()
-        .execute(
-            () -> {
-              clock.addAndGet(RelayPool.SLICE_NANOS);
-              pool.execute(() -> order.add("read"));
-              pool.poller().execute(() -> done.complete(order.add("poll")));
-            });
+        .execute(() -> {
+          clock.addAndGet(RelayPool.SLICE_NANOS);
+          pool.execute(() -> order.add("read"));
+          pool.poller().execute(() -> done.complete(order.add("poll")));
+        });
     get(done);
     assertThat(order).containsExactly("read", "poll");
   }

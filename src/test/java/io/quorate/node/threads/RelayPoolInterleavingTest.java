@@ -78,12 +78,11 @@ class RelayPoolInterleavingTest {
         pool -> {
           Semaphore submitted = new Semaphore(0);
           Semaphore done = new Semaphore(0);
-          pool.execute(
-              () -> {
-                pool.execute(submitted::release);
-                RelayPool.runLongTask(submitted::acquireUninterruptibly);
-                done.release();
-              });
+          pool.execute(() -> {
+            pool.execute(submitted::release);
+            RelayPool.runLongTask(submitted::acquireUninterruptibly);
+            done.release();
+          });
           done.acquireUninterruptibly();
         });
   }
@@ -96,11 +95,10 @@ class RelayPoolInterleavingTest {
         pool -> {
           Semaphore urgent = new Semaphore(0);
           Semaphore done = new Semaphore(0);
-          pool.execute(
-              () -> {
-                urgent.acquireUninterruptibly();
-                done.release();
-              });
+          pool.execute(() -> {
+            urgent.acquireUninterruptibly();
+            done.release();
+          });
           pool.urgent().execute(urgent::release);
           done.acquireUninterruptibly();
         });

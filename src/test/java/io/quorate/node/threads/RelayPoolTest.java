@@ -41,14 +41,13 @@ class RelayPoolTest extends RelayPoolFixture {
     CompletableFuture<Integer> third = new CompletableFuture<>();
     CompletableFuture<List<String>> before = new CompletableFuture<>();
     ConcurrentLinkedQueue<String> ran = new ConcurrentLinkedQueue<>();
-    pool.execute(
-        () -> {
-          pool.execute(() -> ran.add("first"));
-          pool.execute(() -> ran.add("second"));
-          pool.execute(() -> third.complete(0));
-          get(third);
-          before.complete(List.copyOf(ran));
-        });
+    pool.execute(() -> {
+      pool.execute(() -> ran.add("first"));
+      pool.execute(() -> ran.add("second"));
+      pool.execute(() -> third.complete(0));
+      get(third);
+      before.complete(List.copyOf(ran));
+    });
     assertThat(get(before)).doesNotContain("first");
     CompletableFuture<Integer> behind = new CompletableFuture<>();
     pool.execute(() -> behind.complete(0));
@@ -66,12 +65,11 @@ class RelayPoolTest extends RelayPoolFixture {
           each.run();
           threads.complete(seen);
         };
-    pool.execute(
-        () -> {
-          each.run();
-          pool.execute(each);
-          pool.execute(last);
-        });
+    pool.execute(() -> {
+      each.run();
+      pool.execute(each);
+      pool.execute(last);
+    });
     assertThat(get(threads)).hasSize(3).containsOnly(seen.get(0));
   }
 
@@ -80,14 +78,13 @@ class RelayPoolTest extends RelayPoolFixture {
     RelayPool pool = pool(2);
     CountDownLatch release = new CountDownLatch(1);
     CompletableFuture<Boolean> released = new CompletableFuture<>();
-    pool.execute(
-        () -> {
-          try {
-            released.complete(release.await(WaitLimit.SECONDS, TimeUnit.SECONDS));
-          } catch (InterruptedException e) {
-            released.completeExceptionally(e);
-          }
-        });
+    pool.execute(() -> {
+      try {
+        released.complete(release.await(WaitLimit.SECONDS, TimeUnit.SECONDS));
+      } catch (InterruptedException e) {
+        released.completeExceptionally(e);
+      }
+    });
     pool.execute(release::countDown);
     assertThat(get(released)).isTrue();
   }
@@ -109,12 +106,11 @@ class RelayPoolTest extends RelayPoolFixture {
             }
           }
         };
-    pool.execute(
-        () -> {
-          pool.execute(chain);
-          // The place of the next task is taken, so this one waits in the queue.
-          pool.execute(() -> steps.complete(count.get()));
-        });
+    pool.execute(() -> {
+      pool.execute(chain);
+      // The place of the next task is taken, so this one waits in the queue.
+      pool.execute(() -> steps.complete(count.get()));
+    });
     assertThat(get(steps)).isLessThanOrEqualTo(RelayPool.RELAYS_MAX);
   }
 
@@ -122,10 +118,9 @@ class RelayPoolTest extends RelayPoolFixture {
   void failureEndsTheTaskAndNotTheWorker() {
     RelayPool pool = pool(1);
     IllegalStateException failure = new IllegalStateException("x");
-    pool.execute(
-        () -> {
-          throw failure;
-        });
+    pool.execute(() -> {
+      throw failure;
+    });
     CompletableFuture<Integer> after = new CompletableFuture<>();
     pool.execute(() -> after.complete(1));
     get(after);
@@ -141,21 +136,19 @@ class RelayPoolTest extends RelayPoolFixture {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < givers; i++) {
       threads.add(
-          new Thread(
-              () -> {
-                for (int round = 0; round < rounds; round++) {
-                  pool.execute(
-                      () -> {
-                        left.countDown();
-                        pool.execute(left::countDown);
-                        pool.execute(left::countDown);
-                      });
-                  if (round % 64 == 0) {
-                    // Pauses let workers fall asleep now and then.
-                    Thread.yield();
-                  }
-                }
-              }));
+          new Thread(() -> {
+            for (int round = 0; round < rounds; round++) {
+              pool.execute(() -> {
+                left.countDown();
+                pool.execute(left::countDown);
+                pool.execute(left::countDown);
+              });
+              if (round % 64 == 0) {
+                // Pauses let workers fall asleep now and then.
+                Thread.yield();
+              }
+            }
+          }));
     }
     threads.forEach(Thread::start);
     assertThat(left.await(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -184,14 +177,13 @@ class RelayPoolTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     CountDownLatch release = new CountDownLatch(1);
     AtomicInteger ran = new AtomicInteger();
-    pool.execute(
-        () -> {
-          try {
-            release.await();
-          } catch (InterruptedException e) {
-            failures.add(e);
-          }
-        });
+    pool.execute(() -> {
+      try {
+        release.await();
+      } catch (InterruptedException e) {
+        failures.add(e);
+      }
+    });
     pool.execute(ran::incrementAndGet);
     pool.shutdown();
     assertThatThrownBy(() -> pool.execute(ran::incrementAndGet))
@@ -207,15 +199,14 @@ class RelayPoolTest extends RelayPoolFixture {
     RelayPool pool = pool(1);
     CountDownLatch release = new CountDownLatch(1);
     CountDownLatch begun = new CountDownLatch(1);
-    pool.execute(
-        () -> {
-          begun.countDown();
-          try {
-            release.await();
-          } catch (InterruptedException e) {
-            failures.add(e);
-          }
-        });
+    pool.execute(() -> {
+      begun.countDown();
+      try {
+        release.await();
+      } catch (InterruptedException e) {
+        failures.add(e);
+      }
+    });
     Runnable waiting = () -> failures.add(new AssertionError("ran"));
     begun.await();
     pool.execute(waiting);

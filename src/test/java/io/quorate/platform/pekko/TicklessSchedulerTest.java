@@ -141,10 +141,9 @@ class TicklessSchedulerTest {
     scheduler.scheduleOnce(
         SOON,
         task,
-        ExecutionContext.fromExecutor(
-            any -> {
-              throw error;
-            }));
+        ExecutionContext.fromExecutor(any -> {
+          throw error;
+        }));
     assertThat(countFired()).isZero();
     assertThat(uncaught).containsExactly(error);
   }

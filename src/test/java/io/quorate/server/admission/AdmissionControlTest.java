@@ -123,18 +123,17 @@ class AdmissionControlTest {
   void inspectionWaitsLikeRangesButUsageAndTopNeverDo() {
     Map<String, Integer> budgets =
         Map.of("Search", LONG_RANGES_MAX, "Children", 64, "History", 64, "Usage", 100, "Top", 100);
-    budgets.forEach(
-        (method, budget) -> {
-          begun.clear();
-          List<FakeReply> replies = new ArrayList<>();
-          for (int i = 0; i < 100; i++) {
-            replies.add(
-                hold("/quoratepb.Inspect/" + method, GREEDY, RangeRequest.getDefaultInstance()));
-          }
-          assertThat(begun).as(method).hasSize(budget);
-          replies.forEach(FakeReply::end);
-          assertThat(begun).as(method).hasSize(100);
-        });
+    budgets.forEach((method, budget) -> {
+      begun.clear();
+      List<FakeReply> replies = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        replies.add(
+            hold("/quoratepb.Inspect/" + method, GREEDY, RangeRequest.getDefaultInstance()));
+      }
+      assertThat(begun).as(method).hasSize(budget);
+      replies.forEach(FakeReply::end);
+      assertThat(begun).as(method).hasSize(100);
+    });
   }
 
   @Test
@@ -173,12 +172,11 @@ class AdmissionControlTest {
     @Override
     public void call(
         RequestContext context, byte[] array, int offset, int length, UnaryReply reply) {
-      reading.add(
-          () -> {
-            ResponseStream out = reply.stream(() -> {});
-            out.offer(FramedMessage.raw(new byte[ResponsePermit.FREE_BYTES + 1]));
-            next(context.peer().address(), out);
-          });
+      reading.add(() -> {
+        ResponseStream out = reply.stream(() -> {});
+        out.offer(FramedMessage.raw(new byte[ResponsePermit.FREE_BYTES + 1]));
+        next(context.peer().address(), out);
+      });
     }
 
     private void next(String client, ResponseStream out) {
@@ -186,11 +184,10 @@ class AdmissionControlTest {
           0,
           () -> {
             begun.add(client);
-            reading.add(
-                () -> {
-                  out.offer(FramedMessage.raw(new byte[1]));
-                  next(client, out);
-                });
+            reading.add(() -> {
+              out.offer(FramedMessage.raw(new byte[1]));
+              next(client, out);
+            });
           });
     }
 

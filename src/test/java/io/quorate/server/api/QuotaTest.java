@@ -278,11 +278,10 @@ class QuotaTest {
     // In total far more than the quota, but there is always space again.
     for (int i = 0; i < 30; i++) {
       await()
-          .until(
-              () -> {
-                alarm(AlarmRequest.AlarmAction.DEACTIVATE);
-                return put("a", 5000).isOk();
-              });
+          .until(() -> {
+            alarm(AlarmRequest.AlarmAction.DEACTIVATE);
+            return put("a", 5000).isOk();
+          });
     }
   }
 }

@@ -36,10 +36,8 @@ class RequireLeaderInterceptorTest {
     public void onMessage(byte[] message) {
       scheduler.start();
       await()
-          .until(
-              () ->
-                  Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED)
-                      .contains(scheduler.getState()));
+          .until(() ->
+              Set.of(Thread.State.BLOCKED, Thread.State.TERMINATED).contains(scheduler.getState()));
       calls.add("message");
     }
 

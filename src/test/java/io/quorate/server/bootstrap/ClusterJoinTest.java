@@ -92,9 +92,8 @@ class ClusterJoinTest {
 
   @Test
   void aNameWithTheAddressesOfSeveralMembersMatchesNone() {
-    assertThatThrownBy(
-            () ->
-                idOfB("http://shop:1", "http://10.0.0.9:1", "http://10.0.0.1:1", "http://shop_b:1"))
+    assertThatThrownBy(() ->
+            idOfB("http://shop:1", "http://10.0.0.9:1", "http://10.0.0.1:1", "http://shop_b:1"))
         .hasMessageContaining("(\"http://shop:1\"); run \"member add\"");
   }
 
@@ -126,9 +125,8 @@ class ClusterJoinTest {
     List<String> urls = List.of("http://127.0.0.1:0", "unix://");
     try (TemporarySystem system = MembersClient.temporarySystem(ConfigFactory.empty())) {
       MembersClient peers = new MembersClient(system, TlsContext.none(), WaitLimit.MAX);
-      assertThatThrownBy(
-              () ->
-                  ClusterJoin.inquire(urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
+      assertThatThrownBy(() ->
+              ClusterJoin.inquire(urls, peers, Duration.ofMillis(1), new CompletableFuture<>()))
           .hasMessage(
               "cannot fetch cluster info from peer urls: could not retrieve cluster information"
                   + " from the given URLs (http://127.0.0.1:0: peer URL without host and port:"

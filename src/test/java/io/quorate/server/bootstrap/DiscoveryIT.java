@@ -130,11 +130,10 @@ class DiscoveryIT {
         Awaitility.await("a write at " + server.endpoint())
             .atMost(WITHIN)
             .ignoreException(StatusRuntimeException.class)
-            .until(
-                () ->
-                    client
-                        .call(EtcdClient.PUT, GrpcCalls.putRequest("from", server.endpoint()))
-                        .hasHeader());
+            .until(() ->
+                client
+                    .call(EtcdClient.PUT, GrpcCalls.putRequest("from", server.endpoint()))
+                    .hasHeader());
       }
       assertThat(GrpcCalls.range(server, "from", false).getCount()).isEqualTo(1);
     }

@@ -191,12 +191,11 @@ class TlsHandshakeFlagsTest {
   /** Only etcd's gateway uses it, which is a client of the member there. */
   @Test
   void certificateOfTheGatewayMustExist() {
-    assertThatThrownBy(
-            () ->
-                accepting(
-                    "--client-cert-file=c",
-                    "--client-key-file=k",
-                    "--listen-metrics-urls=https://127.0.0.1:1"))
+    assertThatThrownBy(() ->
+            accepting(
+                "--client-cert-file=c",
+                "--client-key-file=k",
+                "--listen-metrics-urls=https://127.0.0.1:1"))
         .hasMessage("open " + dir.resolve("c") + ": no such file or directory");
   }
 

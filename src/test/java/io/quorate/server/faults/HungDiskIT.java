@@ -50,10 +50,9 @@ class HungDiskIT {
         hung.disk().freeze(FaultyDisk.STALL_MAX);
         await()
             .ignoreExceptions()
-            .until(
-                () ->
-                    other.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v")).hasHeader()
-                        && waiter.isOver());
+            .until(() ->
+                other.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v")).hasHeader()
+                    && waiter.isOver());
         assertThat(waiter.status().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
         hung.disk().thaw();
 

@@ -64,17 +64,16 @@ class ApiTableTest {
   @Test
   void namesThePathsOfTheGateway() throws IOException {
     assertThat(rows("call"))
-        .allSatisfy(
-            cells -> {
-              String call = cells[0].replace("`", "");
-              assertThat(cells[1].isEmpty()).as(call).isEqualTo(call.equals(WITHOUT_PATH));
-              for (String path : cells[1].replace("`", "").split(" ")) {
-                GatewayRoutes.Route route = GatewayRoutes.find(path);
-                assertThat(path.isEmpty() || (route != null && route.call().endsWith(path(call))))
-                    .as("%s serves %s", path, call)
-                    .isTrue();
-              }
-            });
+        .allSatisfy(cells -> {
+          String call = cells[0].replace("`", "");
+          assertThat(cells[1].isEmpty()).as(call).isEqualTo(call.equals(WITHOUT_PATH));
+          for (String path : cells[1].replace("`", "").split(" ")) {
+            GatewayRoutes.Route route = GatewayRoutes.find(path);
+            assertThat(path.isEmpty() || (route != null && route.call().endsWith(path(call))))
+                .as("%s serves %s", path, call)
+                .isTrue();
+          }
+        });
   }
 
   private static String path(String call) {

@@ -121,14 +121,13 @@ final class Trial implements AutoCloseable {
         .forever()
         .pollInSameThread()
         .pollInterval(BETWEEN_ROUNDS)
-        .until(
-            () -> {
-              round();
-              progress.add(generator.progress());
-              int last = progress.size() - 1;
-              return progress.size() == roundsMax
-                  || last - progress.indexOf(progress.get(last)) == QUIET_ROUNDS;
-            });
+        .until(() -> {
+          round();
+          progress.add(generator.progress());
+          int last = progress.size() - 1;
+          return progress.size() == roundsMax
+              || last - progress.indexOf(progress.get(last)) == QUIET_ROUNDS;
+        });
   }
 
   /** Removes all that clients have left, until the accounts are back where they began. */
@@ -137,13 +136,12 @@ final class Trial implements AutoCloseable {
     clients.clear();
     await()
         .pollInSameThread()
-        .untilAsserted(
-            () -> {
-              assertThat(operator.empty() || operator.empty()).as("the cluster is empty").isTrue();
-              for (AccountCheck account : accounts) {
-                assertThat(account.leftOver()).as("bytes that stay in the account").isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          assertThat(operator.empty() || operator.empty()).as("the cluster is empty").isTrue();
+          for (AccountCheck account : accounts) {
+            assertThat(account.leftOver()).as("bytes that stay in the account").isEmpty();
+          }
+        });
   }
 
   @Override

@@ -125,9 +125,8 @@ class PasswordHasherTest {
     Bytes hash = result(hasher.hash("secret"));
     assertThat(result(logIn("secret", hash))).isTrue();
     assertThat(flood)
-        .anySatisfy(
-            login ->
-                assertThatThrownBy(() -> result(login))
-                    .hasMessageEndingWith(EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
+        .anySatisfy(login ->
+            assertThatThrownBy(() -> result(login))
+                .hasMessageEndingWith(EtcdError.REQUEST_TOO_MANY_REQUESTS.text()));
   }
 }

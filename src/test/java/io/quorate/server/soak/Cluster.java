@@ -202,15 +202,13 @@ final class Cluster implements AutoCloseable {
           long revision = call(third, client -> client.range(Range.of("any"))).revision();
           List<Maintenance.Hash> hashes =
               members().stream()
-                  .map(
-                      member ->
-                          call(
-                              member,
-                              client ->
-                                  client
-                                      .get("any")
-                                      .thenCompose(
-                                          caughtUp -> client.maintenance().hashKv(revision))))
+                  .map(member ->
+                      call(
+                          member,
+                          client ->
+                              client
+                                  .get("any")
+                                  .thenCompose(caughtUp -> client.maintenance().hashKv(revision))))
                   .toList();
           long from = hashes.get(0).compactRevision();
           if (hashes.stream().anyMatch(hash -> hash.compactRevision() != from)) {

@@ -102,9 +102,7 @@ final class Jvm {
         .results()
         .mapToLong(match -> Long.parseLong(match.group(1)))
         .reduce(Long::sum)
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "no " + numbers + " in " + text.lines().limit(5).toList()));
+        .orElseThrow(() ->
+            new IllegalStateException("no " + numbers + " in " + text.lines().limit(5).toList()));
   }
 }

@@ -55,12 +55,11 @@ final class LongLivedClient implements AutoCloseable {
     var unused =
         await(client.lease(Cluster.WAIT_MAX))
             .lost()
-            .thenAccept(
-                lost -> {
-                  if (!isClosed) {
-                    report.fail("the lease has ended: " + lost);
-                  }
-                });
+            .thenAccept(lost -> {
+              if (!isClosed) {
+                report.fail("the lease has ended: " + lost);
+              }
+            });
     mutex = Mutex.of(client, "/lock", LOCK_TTL);
     watcher =
         client.watch(

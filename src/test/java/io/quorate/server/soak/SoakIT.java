@@ -233,14 +233,13 @@ class SoakIT {
     count(load);
     Map<Event, Long> before = new EnumMap<>(Event.class);
     IN_EACH_ROUND.forEach(event -> before.put(event, report.count(event)));
-    before.forEach(
-        (event, count) ->
-            Cluster.until(
-                "another " + event,
-                () -> {
-                  count(load);
-                  return report.count(event) > count;
-                }));
+    before.forEach((event, count) ->
+        Cluster.until(
+            "another " + event,
+            () -> {
+              count(load);
+              return report.count(event) > count;
+            }));
   }
 
   private void count(EverydayLoad load) {

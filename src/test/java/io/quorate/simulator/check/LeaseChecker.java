@@ -174,25 +174,23 @@ public final class LeaseChecker {
   public void steady(long steady, long electionNanos, LeaseLimits limits) {
     long ends = electionNanos + limits.revokeRetryNanos() + MARGIN;
     long checkpointNanos = limits.checkpointIntervalNanos();
-    leases.forEach(
-        (id, lease) -> {
-          long idle = clocks.now() - Math.max(steady, lease.touched);
-          invariants.check(
-              idle <= lease.ttl * VirtualTime.SECONDS + ends,
-              "lease %d of %d s still exists after %d s",
-              id,
-              lease.ttl,
-              idle / VirtualTime.SECONDS);
-          long known = clocks.now() - Math.max(clocks.now() - idle, lease.checkpointed);
-          invariants.check(
-              lease.ttl * VirtualTime.SECONDS <= checkpointNanos
-                  || known <= checkpointNanos + MARGIN
-                  || (lease.remaining > 0
-                      && lease.remaining * VirtualTime.SECONDS <= checkpointNanos),
-              "the checkpoint of lease %d is %d s old",
-              id,
-              known / VirtualTime.SECONDS);
-        });
+    leases.forEach((id, lease) -> {
+      long idle = clocks.now() - Math.max(steady, lease.touched);
+      invariants.check(
+          idle <= lease.ttl * VirtualTime.SECONDS + ends,
+          "lease %d of %d s still exists after %d s",
+          id,
+          lease.ttl,
+          idle / VirtualTime.SECONDS);
+      long known = clocks.now() - Math.max(clocks.now() - idle, lease.checkpointed);
+      invariants.check(
+          lease.ttl * VirtualTime.SECONDS <= checkpointNanos
+              || known <= checkpointNanos + MARGIN
+              || (lease.remaining > 0 && lease.remaining * VirtualTime.SECONDS <= checkpointNanos),
+          "the checkpoint of lease %d is %d s old",
+          id,
+          known / VirtualTime.SECONDS);
+    });
   }
 
   /** Whether all leases that can expire within a run have ended. */

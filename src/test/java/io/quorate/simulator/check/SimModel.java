@@ -157,9 +157,8 @@ public final class SimModel {
   private boolean isRefusedByAlarm(@Nullable EtcdException error) {
     return error != null
         && alarms.stream()
-            .map(
-                alarm ->
-                    alarm.type() == Alarm.Type.NOSPACE ? EtcdError.NO_SPACE : EtcdError.CORRUPT)
+            .map(alarm ->
+                alarm.type() == Alarm.Type.NOSPACE ? EtcdError.NO_SPACE : EtcdError.CORRUPT)
             .anyMatch(expected -> expected.text().equals(error.text()));
   }
 

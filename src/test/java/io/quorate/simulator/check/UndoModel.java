@@ -27,13 +27,12 @@ public final class UndoModel {
     Map<Bytes, MvccKeyValue> expected = new TreeMap<>();
     KeyRange keys =
         page.next().isEmpty() ? range.keys() : new KeyRange(range.keys().from(), page.next());
-    versions.forEach(
-        (key, all) -> {
-          var then = all.floorEntry(range.revision());
-          if (keys.contains(key) && then != null && !then.getValue().isTombstone()) {
-            expected.put(key, then.getValue());
-          }
-        });
+    versions.forEach((key, all) -> {
+      var then = all.floorEntry(range.revision());
+      if (keys.contains(key) && then != null && !then.getValue().isTombstone()) {
+        expected.put(key, then.getValue());
+      }
+    });
     boolean hasAllKeys = undo.gapsAfter(range.revision()).isEmpty();
     for (SizedPair pair : page.pairs()) {
       MvccKeyValue then = expected.remove(pair.kv().key());
@@ -47,17 +46,14 @@ public final class UndoModel {
     }
     var evicted = undo.evictedAfter(range.revision(), range.keys());
     List<Bytes> listed = page.pairs().stream().map(pair -> pair.kv().key()).toList();
-    evicted.forEach(
-        (prefix, last) ->
-            expected
-                .keySet()
-                .removeIf(
-                    key ->
-                        key.startsWith(prefix)
-                            && (last.deletion() > 0
-                                || listed.contains(key)
-                                || versions.get(key).values().stream()
-                                    .anyMatch(kv -> kv.lease() != 0))));
+    evicted.forEach((prefix, last) ->
+        expected
+            .keySet()
+            .removeIf(key ->
+                key.startsWith(prefix)
+                    && (last.deletion() > 0
+                        || listed.contains(key)
+                        || versions.get(key).values().stream().anyMatch(kv -> kv.lease() != 0))));
     if (hasAllKeys && expected.values().stream().anyMatch(kv -> kv.lease() == 0)) {
       throw new AssertionError(
           "undo lacks %s at revision %d".formatted(expected.values(), range.revision()));

@@ -103,10 +103,9 @@ public final class SimDisk implements AutoCloseable {
     try (Stream<Path> files = assertDoesNotThrow(() -> Files.walk(store))) {
       files
           .skip(1)
-          .forEach(
-              file ->
-                  assertDoesNotThrow(
-                      () -> Files.copy(file, copy.store.resolve(store.relativize(file)))));
+          .forEach(file ->
+              assertDoesNotThrow(
+                  () -> Files.copy(file, copy.store.resolve(store.relativize(file)))));
     }
     return copy;
   }

@@ -204,27 +204,23 @@ public final class SimNode extends SimMachine {
     if (needsRepair() || node.store().compacted() <= 1) {
       return;
     }
-    tryRead(
-        view -> {
-          long first = node.undo().outline(view.compacted()).firstRevision();
-          long revision =
-              first + world.random().nextInt((int) Math.max(1, view.compacted() - first));
-          PageLimits limits = new PageLimits(1 + world.random().nextInt(100), 1 << 20, 1 << 20);
-          PastRange range = new PastRange(UndoModel.ALL, Bytes.EMPTY, revision, true, limits);
-          PastRange.Page stored = range.begin(view);
-          boolean isCompacted = revision < view.compacted();
-          return node.undo()
-              .read(
-                  view.compacted(),
-                  undo -> {
-                    if (isCompacted && revision >= undo.firstRevision()) {
-                      world
-                          .time()
-                          .guard(() -> checkUndo(range, range.complete(stored, undo), undo));
-                    }
-                    return true;
-                  });
-        });
+    tryRead(view -> {
+      long first = node.undo().outline(view.compacted()).firstRevision();
+      long revision = first + world.random().nextInt((int) Math.max(1, view.compacted() - first));
+      PageLimits limits = new PageLimits(1 + world.random().nextInt(100), 1 << 20, 1 << 20);
+      PastRange range = new PastRange(UndoModel.ALL, Bytes.EMPTY, revision, true, limits);
+      PastRange.Page stored = range.begin(view);
+      boolean isCompacted = revision < view.compacted();
+      return node.undo()
+          .read(
+              view.compacted(),
+              undo -> {
+                if (isCompacted && revision >= undo.firstRevision()) {
+                  world.time().guard(() -> checkUndo(range, range.complete(stored, undo), undo));
+                }
+                return true;
+              });
+    });
   }
 
   private void checkUndo(PastRange range, PastRange.Page page, UndoView undo) {
@@ -385,14 +381,10 @@ public final class SimNode extends SimMachine {
   /** Compares the answer to {@code read} with the model; returns the revision of the store. */
   private Optional<Long> answer(SimRequest.Read read) {
     long index = node.state().summary().appliedIndex();
-    return tryRead(
-        view -> {
-          world
-              .invariants()
-              .model()
-              .checkRead(index, read.call(), SimReader.answer(view, read.call()));
-          return view.revision();
-        });
+    return tryRead(view -> {
+      world.invariants().model().checkRead(index, read.call(), SimReader.answer(view, read.call()));
+      return view.revision();
+    });
   }
 
   /** Empty while the store is being replaced, or if the read meets damage that was injected. */
@@ -430,13 +422,9 @@ public final class SimNode extends SimMachine {
       process.applied(results.isEmpty());
       world
           .time()
-          .guard(
-              () ->
-                  results.forEach(
-                      result ->
-                          world
-                              .invariants()
-                              .applied(id, result, awaited.contains(result.proposalId()))));
+          .guard(() ->
+              results.forEach(result ->
+                  world.invariants().applied(id, result, awaited.contains(result.proposalId()))));
     }
   }
 

@@ -248,11 +248,10 @@ public final class SimPeers implements PeerNetwork {
             SILENCE_MAX.multipliedBy(2).plusNanos(slowNanos),
             this::refusalOf,
             other -> other.receive(this, header, queue))
-        .whenComplete(
-            (done, failure) -> {
-              queue.cancel();
-              world.stats().count(failure == null ? SimFault.SNAPSHOT : SimFault.LOST_SNAPSHOT);
-            });
+        .whenComplete((done, failure) -> {
+          queue.cancel();
+          world.stats().count(failure == null ? SimFault.SNAPSHOT : SimFault.LOST_SNAPSHOT);
+        });
   }
 
   private CompletionStage<Bytes> receive(
@@ -305,9 +304,8 @@ public final class SimPeers implements PeerNetwork {
     CompletableFuture<T> there = new CompletableFuture<>();
     process.schedule(
         timeout.toNanos(), () -> here.completeExceptionally(failure(Reason.TIMED_OUT)));
-    there.whenComplete(
-        (result, failure) ->
-            network.carry(id, member.id, () -> process.later(0, () -> pass(there, here))));
+    there.whenComplete((result, failure) ->
+        network.carry(id, member.id, () -> process.later(0, () -> pass(there, here))));
     network.carry(
         member.id,
         id,

@@ -29,23 +29,23 @@ public final class SimPekko {
       ApplicationConf.resolve(
           ConfigFactory.parseString(
               """
-                  sim { type = Dispatcher, executor = "%s" }
-                  quorate.node.group-dispatcher = ${sim}
-                  quorate.node.checkpoint-dispatcher = ${sim}
-                  quorate.node.reader-dispatcher = ${sim}
-                  quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size = 4
-                  quorate.node.short-reader-dispatcher = ${sim}
-                  quorate.node.undo-writer-dispatcher = ${sim}
-                  quorate.node.undo-reader-dispatcher = ${sim}
-                  quorate.journal.replay-thread = ${sim}
-                  pekko.actor.default-dispatcher = ${sim} { throughput = 1000 }
-                  pekko.library-extensions = []
-                  pekko.actor.typed.library-extensions = []
-                  pekko.persistence.dispatchers.default-plugin-dispatcher = ${sim}
-                  pekko.scheduler.implementation = "%s"
-                  pekko.loggers = ["org.apache.pekko.event.Logging$StandardOutLogger"]
-                  pekko { use-slf4j = off, loglevel = OFF, stdout-loglevel = OFF }
-                  """
+              sim { type = Dispatcher, executor = "%s" }
+              quorate.node.group-dispatcher = ${sim}
+              quorate.node.checkpoint-dispatcher = ${sim}
+              quorate.node.reader-dispatcher = ${sim}
+              quorate.node.reader-dispatcher.thread-pool-executor.fixed-pool-size = 4
+              quorate.node.short-reader-dispatcher = ${sim}
+              quorate.node.undo-writer-dispatcher = ${sim}
+              quorate.node.undo-reader-dispatcher = ${sim}
+              quorate.journal.replay-thread = ${sim}
+              pekko.actor.default-dispatcher = ${sim} { throughput = 1000 }
+              pekko.library-extensions = []
+              pekko.actor.typed.library-extensions = []
+              pekko.persistence.dispatchers.default-plugin-dispatcher = ${sim}
+              pekko.scheduler.implementation = "%s"
+              pekko.loggers = ["org.apache.pekko.event.Logging$StandardOutLogger"]
+              pekko { use-slf4j = off, loglevel = OFF, stdout-loglevel = OFF }
+              """
                   .formatted(Tasks.class.getName(), Timers.class.getName())),
           "quorate-node.conf");
 
@@ -132,13 +132,12 @@ public final class SimPekko {
     @Override
     public ExecutorServiceFactory createExecutorServiceFactory(String id, ThreadFactory threads) {
       return () ->
-          new ThreadlessExecutor(
-              task ->
-                  process.submit(
-                      task instanceof Mailbox box && box.actor() != null
-                          ? box.actor().self().path().name()
-                          : id,
-                      task));
+          new ThreadlessExecutor(task ->
+              process.submit(
+                  task instanceof Mailbox box && box.actor() != null
+                      ? box.actor().self().path().name()
+                      : id,
+                  task));
     }
   }
 }

@@ -79,10 +79,9 @@ class AsyncLogSourceTest {
   @Test
   void reportsAFailureOnceAndDoesNotRetry() {
     AsyncLogSource entries =
-        over(
-            () -> {
-              throw new IllegalStateException("the journal is not open");
-            });
+        over(() -> {
+          throw new IllegalStateException("the journal is not open");
+        });
     assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
     tasks.remove().run();
     assertThat(failures).hasSize(1).first().isInstanceOf(IllegalStateException.class);
@@ -94,10 +93,9 @@ class AsyncLogSourceTest {
   @Test
   void reportsAnUnexpectedFailure() {
     AsyncLogSource entries =
-        over(
-            () -> {
-              throw new IllegalStateException("the journal is gone");
-            });
+        over(() -> {
+          throw new IllegalStateException("the journal is gone");
+        });
     assertThat(entries.entries(3, 10, ANY_BYTES)).isEmpty();
     tasks.remove().run();
     assertThat(failures).hasSize(1);
@@ -118,11 +116,10 @@ class AsyncLogSourceTest {
   void discardsAFetchDuringWhichEntriesWereReplaced() {
     List<AsyncLogSource> toInvalidate = new ArrayList<>();
     AsyncLogSource entries =
-        over(
-            () -> {
-              toInvalidate.forEach(AsyncLogSource::invalidate);
-              return log.reader();
-            });
+        over(() -> {
+          toInvalidate.forEach(AsyncLogSource::invalidate);
+          return log.reader();
+        });
     toInvalidate.add(entries);
     entries.entries(3, 10, ANY_BYTES);
     tasks.remove().run();

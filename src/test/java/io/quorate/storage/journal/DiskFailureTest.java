@@ -69,11 +69,10 @@ class DiskFailureTest {
       log.useSpace(space);
       disk.free(freeBytes);
       FutureTask<Boolean> writing =
-          new FutureTask<>(
-              () -> {
-                write(log, event);
-                return true;
-              });
+          new FutureTask<>(() -> {
+            write(log, event);
+            return true;
+          });
       new Thread(writing).start();
       await().until(() -> space.isWriteWaiting() || writing.isDone());
       disk.free(Long.MAX_VALUE);

@@ -48,20 +48,19 @@ final class JournalFixture {
 
   /** The same for the persistence id {@code id}. */
   static void write(SegmentedLog log, String id, LogEvent... events) throws IOException {
-    log.append(
-        buffer -> {
-          List<WriteRecord.AppendedWrite> written = new ArrayList<>();
-          for (LogEvent event : events) {
-            long sequenceNr = log.state().highestSequenceNr(id) + 1;
-            for (WriteRecord.AppendedWrite before : written) {
-              sequenceNr += before.persistenceId().equals(id) ? 1 : 0;
-            }
-            WriteRecord.begin(buffer, id, true, sequenceNr, 1, "writer");
-            WriteRecord.putEvent(buffer, 0, "", event);
-            written.add(new WriteRecord.AppendedWrite(id, sequenceNr, List.of(event)));
-          }
-          return written;
-        });
+    log.append(buffer -> {
+      List<WriteRecord.AppendedWrite> written = new ArrayList<>();
+      for (LogEvent event : events) {
+        long sequenceNr = log.state().highestSequenceNr(id) + 1;
+        for (WriteRecord.AppendedWrite before : written) {
+          sequenceNr += before.persistenceId().equals(id) ? 1 : 0;
+        }
+        WriteRecord.begin(buffer, id, true, sequenceNr, 1, "writer");
+        WriteRecord.putEvent(buffer, 0, "", event);
+        written.add(new WriteRecord.AppendedWrite(id, sequenceNr, List.of(event)));
+      }
+      return written;
+    });
   }
 
   /** All events, after the result of the deleted ones. */

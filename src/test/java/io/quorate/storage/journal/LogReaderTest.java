@@ -100,19 +100,18 @@ class LogReaderTest {
     try (SegmentedLog log = open(directory)) {
       write(log, append(1, 1, 1));
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  for (long index = 2; index <= 1500; index++) {
-                    write(log, append(1, index, index));
-                    if (index % 200 == 0) {
-                      log.deleteTo(RAFT_0, log.deletableTo(RAFT_0, index - 100));
-                    }
-                  }
-                } catch (IOException e) {
-                  throw new IllegalStateException(e);
+          CompletableFuture.runAsync(() -> {
+            try {
+              for (long index = 2; index <= 1500; index++) {
+                write(log, append(1, index, index));
+                if (index % 200 == 0) {
+                  log.deleteTo(RAFT_0, log.deletableTo(RAFT_0, index - 100));
                 }
-              });
+              }
+            } catch (IOException e) {
+              throw new IllegalStateException(e);
+            }
+          });
       LogReader reader = new LogReader(log);
       long read = 0;
       while (!writer.isDone()) {

@@ -40,17 +40,16 @@ class ReplayThrottleTest {
 
   private static Thread replay(ReplayThrottle throttle, int bytes, AtomicInteger entered) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                for (int i = 0; i < EVENTS; i++) {
-                  throttle.acquire(bytes);
-                  entered.incrementAndGet();
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            for (int i = 0; i < EVENTS; i++) {
+              throttle.acquire(bytes);
+              entered.incrementAndGet();
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     thread.setDaemon(true);
     thread.start();
     return thread;

@@ -101,13 +101,12 @@ final class SimDevice implements JournalDisk {
 
   /** Copies the files of {@code other}, durably. */
   void copyFrom(SimDevice other) {
-    other.files.forEach(
-        (path, file) -> {
-          File copy = new File();
-          copy.now = file.now.clone();
-          copy.durable = file.now.clone();
-          files.put(path, copy);
-        });
+    other.files.forEach((path, file) -> {
+      File copy = new File();
+      copy.now = file.now.clone();
+      copy.durable = file.now.clone();
+      files.put(path, copy);
+    });
   }
 
   /** Changes the bit {@code bit} of {@code path}, durably. */

@@ -55,10 +55,9 @@ class ChecksumVerifierTest {
   }
 
   private void assertDamaged() {
-    assertThatThrownBy(
-            () ->
-                ChecksumVerifier.verify(
-                    dir, LmdbDisk.MAP_BYTES, Bookmark.of(at -> {}), view -> Optional.empty()))
+    assertThatThrownBy(() ->
+            ChecksumVerifier.verify(
+                dir, LmdbDisk.MAP_BYTES, Bookmark.of(at -> {}), view -> Optional.empty()))
         .isInstanceOf(CorruptStoreException.class)
         .hasMessageContaining("checksum");
   }

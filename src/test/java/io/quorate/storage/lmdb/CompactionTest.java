@@ -191,13 +191,12 @@ class CompactionTest extends LmdbFixture {
       int at = bit;
       Runnable flip =
           () ->
-              generation.write(
-                  txn -> {
-                    ByteBuffer good = Objects.requireNonNull(generation.revs().get(txn, key));
-                    ByteBuffer bad = ByteBuffer.allocateDirect(good.remaining()).put(good).flip();
-                    bad.put(at / 8, (byte) (bad.get(at / 8) ^ 1 << at % 8));
-                    generation.revs().put(txn, key, bad);
-                  });
+              generation.write(txn -> {
+                ByteBuffer good = Objects.requireNonNull(generation.revs().get(txn, key));
+                ByteBuffer bad = ByteBuffer.allocateDirect(good.remaining()).put(good).flip();
+                bad.put(at / 8, (byte) (bad.get(at / 8) ^ 1 << at % 8));
+                generation.revs().put(txn, key, bad);
+              });
       flip.run();
       try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
         new Compactor(generation).slice(CompactionProgress.NONE, 5, 5, 100).remove(txn);

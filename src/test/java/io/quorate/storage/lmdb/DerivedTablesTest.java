@@ -98,13 +98,12 @@ class DerivedTablesTest {
 
   @Test
   void detachesMoreKeysThanOneBatchHolds() {
-    assertRebuiltAfter(
-        (lmdb, txn) -> {
-          LmdbWriter writer = new LmdbWriter(lmdb);
-          for (int i = 0; i < MANY; i++) {
-            attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
-          }
-        });
+    assertRebuiltAfter((lmdb, txn) -> {
+      LmdbWriter writer = new LmdbWriter(lmdb);
+      for (int i = 0; i < MANY; i++) {
+        attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
+      }
+    });
   }
 
   @Test
@@ -147,36 +146,34 @@ class DerivedTablesTest {
 
   @Test
   void rebuildsEmptyTables() {
-    assertRebuiltAfter(
-        (lmdb, txn) -> {
-          lmdb.keys().drop(txn, false);
-          lmdb.longKeys().drop(txn, false);
-          try (Cursor<ByteBuffer> cursor = lmdb.systemTables().openCursor(txn)) {
-            for (boolean at = cursor.first(); at; at = cursor.next()) {
-              if (LmdbKeys.isOf(cursor.key(), SystemTable.LEASE_KEY)) {
-                cursor.delete();
-              }
-            }
+    assertRebuiltAfter((lmdb, txn) -> {
+      lmdb.keys().drop(txn, false);
+      lmdb.longKeys().drop(txn, false);
+      try (Cursor<ByteBuffer> cursor = lmdb.systemTables().openCursor(txn)) {
+        for (boolean at = cursor.first(); at; at = cursor.next()) {
+          if (LmdbKeys.isOf(cursor.key(), SystemTable.LEASE_KEY)) {
+            cursor.delete();
           }
-        });
+        }
+      }
+    });
   }
 
   @Test
   void replacesDamagedRowsAndDetachesOtherKeys() {
-    assertRebuiltAfter(
-        (lmdb, txn) -> {
-          LmdbWriter writer = new LmdbWriter(lmdb);
-          for (int i = 0; i < MANY; i++) {
-            Tampering.flip(lmdb.keys(), txn, new LmdbKeys().ofKey(Bytes.utf8("k" + i)));
-            attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
-          }
-          try (Cursor<ByteBuffer> cursor = lmdb.longKeys().openCursor(txn)) {
-            cursor.first();
-            ByteBuffer key = cursor.key();
-            Tampering.flip(
-                lmdb.longKeys(), txn, ByteBuffer.allocateDirect(key.remaining()).put(key).flip());
-          }
-        });
+    assertRebuiltAfter((lmdb, txn) -> {
+      LmdbWriter writer = new LmdbWriter(lmdb);
+      for (int i = 0; i < MANY; i++) {
+        Tampering.flip(lmdb.keys(), txn, new LmdbKeys().ofKey(Bytes.utf8("k" + i)));
+        attach(writer, txn, LEASE + 1, Bytes.utf8("k" + i));
+      }
+      try (Cursor<ByteBuffer> cursor = lmdb.longKeys().openCursor(txn)) {
+        cursor.first();
+        ByteBuffer key = cursor.key();
+        Tampering.flip(
+            lmdb.longKeys(), txn, ByteBuffer.allocateDirect(key.remaining()).put(key).flip());
+      }
+    });
   }
 
   @Test

@@ -153,9 +153,8 @@ class LongKeyTableTest {
       List<Long> ordinals = ordinals(generation, txn);
       // More splits than an ordinal has bits.
       assertThat(ordinals.size()).isGreaterThan(70);
-      expected.forEach(
-          (key, at) ->
-              assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
+      expected.forEach((key, at) ->
+          assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
       assertThat(walk(generation, txn)).containsExactlyElementsOf(expected.keySet());
     }
     generation.release();
@@ -173,10 +172,9 @@ class LongKeyTableTest {
         try (Cursor<ByteBuffer> cursor = generation.longKeys().openCursor(txn)) {
           while (cursor.next()) {
             assertThat(LongKeyBucket.decode(cursor.key(), cursor.val()))
-                .matches(
-                    each ->
-                        each.size() == 1
-                            || LongKeyBucket.sizeOf(List.copyOf(each)) <= LongKeyBucket.BYTES_MAX);
+                .matches(each ->
+                    each.size() == 1
+                        || LongKeyBucket.sizeOf(List.copyOf(each)) <= LongKeyBucket.BYTES_MAX);
           }
         }
       }
@@ -228,9 +226,8 @@ class LongKeyTableTest {
         }
       }
       assertThat(walk(generation, txn)).containsExactlyElementsOf(expected.keySet());
-      expected.forEach(
-          (key, at) ->
-              assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
+      expected.forEach((key, at) ->
+          assertThat(LongKeyTable.find(generation, txn, key).revision().main()).isEqualTo(at));
       expected.forEach(
           (key, at) -> LongKeyTable.remove(generation, txn, key, Revision.firstOf(at)));
       assertThat(LongKeyTable.isEmpty(generation, txn)).isTrue();

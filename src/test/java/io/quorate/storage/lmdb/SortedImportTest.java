@@ -67,12 +67,11 @@ class SortedImportTest {
     List<RevisionRow> rows = new ArrayList<>();
     Map<Bytes, RevisionRow> newest = new TreeMap<>();
     of(history)
-        .read(
-            (kv, sub) -> {
-              RevisionRow before = newest.get(kv.key());
-              rows.add(new RevisionRow(kv, sub, before == null ? null : before.revision()));
-              newest.put(kv.key(), rows.get(rows.size() - 1));
-            });
+        .read((kv, sub) -> {
+          RevisionRow before = newest.get(kv.key());
+          rows.add(new RevisionRow(kv, sub, before == null ? null : before.revision()));
+          newest.put(kv.key(), rows.get(rows.size() - 1));
+        });
     build(history, bytes -> {});
     try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES);
         DiskView view = store.openView();

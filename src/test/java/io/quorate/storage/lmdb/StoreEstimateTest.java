@@ -69,14 +69,11 @@ class StoreEstimateTest {
         estimate.add(kv, 0);
       }
       builder.addAll(SortedImportTest.of(history), bytes -> {});
-      builder.forEachKey(
-          keys -> {
-            ImportedState state = new ImportedState();
-            keys.stream()
-                .filter(kv -> leases > 0)
-                .forEach(kv -> state.attach(kv.lease(), kv.key()));
-            builder.add(state.toMemtable());
-          });
+      builder.forEachKey(keys -> {
+        ImportedState state = new ImportedState();
+        keys.stream().filter(kv -> leases > 0).forEach(kv -> state.attach(kv.lease(), kv.key()));
+        builder.add(state.toMemtable());
+      });
       long never = KvStore.NEVER_COMPACTED;
       builder.finish(new StoreMeta(1, 1, rows, never, 0, Membership.of(new TreeSet<>())), never);
 

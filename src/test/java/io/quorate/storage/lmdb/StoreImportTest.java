@@ -82,13 +82,12 @@ class StoreImportTest {
         StoreImport content = store.imports().begin();
         CountDownLatch adding = new CountDownLatch(1 + round);
         CompletableFuture<Void> adder =
-            CompletableFuture.runAsync(
-                () -> {
-                  for (long index = 2; ; index++) {
-                    content.add(SystemTable.META, state(index));
-                    adding.countDown();
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              for (long index = 2; ; index++) {
+                content.add(SystemTable.META, state(index));
+                adding.countDown();
+              }
+            });
         adding.await();
         content.close();
         assertThatThrownBy(adder::join)

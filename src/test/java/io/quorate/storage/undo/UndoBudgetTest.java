@@ -144,14 +144,13 @@ class UndoBudgetTest {
     assertThat(reported).hasSizeLessThanOrEqualTo(128);
     assertThat(
             missing.keySet().stream()
-                .filter(
-                    it -> {
-                      var eviction = reported.floorEntry(it.key());
-                      return eviction == null
-                          || !it.key().startsWith(eviction.getKey())
-                          || eviction.getValue().revision() < it.until()
-                          || (it.wasDeleted() && eviction.getValue().deletion() < it.until());
-                    })
+                .filter(it -> {
+                  var eviction = reported.floorEntry(it.key());
+                  return eviction == null
+                      || !it.key().startsWith(eviction.getKey())
+                      || eviction.getValue().revision() < it.until()
+                      || (it.wasDeleted() && eviction.getValue().deletion() < it.until());
+                })
                 .limit(3))
         .as("not reported")
         .isEmpty();
@@ -303,13 +302,12 @@ class UndoBudgetTest {
     open(BUDGET);
     churn("pods/%d", 1);
     List<Retired> missing =
-        directory.read(
-            files -> {
-              if (files.get(0).span().evicted().isEmpty()) {
-                assertDoesNotThrow(() -> directory.rewrite(files, Retired::wasDeleted));
-              }
-              return missing(files);
-            });
+        directory.read(files -> {
+          if (files.get(0).span().evicted().isEmpty()) {
+            assertDoesNotThrow(() -> directory.rewrite(files, Retired::wasDeleted));
+          }
+          return missing(files);
+        });
     assertThat(missing).hasSize(16);
   }
 

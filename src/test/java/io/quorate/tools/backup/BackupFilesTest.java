@@ -253,15 +253,14 @@ class BackupFilesTest {
   @Test
   void failureLeavesNothing() throws Exception {
     BackupFiles files = files(false);
-    assertThatThrownBy(
-            () ->
-                files.write(
-                    PART,
-                    HEAD,
-                    out -> {
-                      out.write(content);
-                      throw new BackupException("the member has gone");
-                    }))
+    assertThatThrownBy(() ->
+            files.write(
+                PART,
+                HEAD,
+                out -> {
+                  out.write(content);
+                  throw new BackupException("the member has gone");
+                }))
         .hasMessage("the member has gone");
     assertThat(folder).isEmptyDirectory();
     assertThatThrownBy(() -> new FolderTarget(folder.resolve("none")))

@@ -317,14 +317,8 @@ class BackupHistoryTest extends BackupFixture {
       String both =
           "--endpoints=127.0.0.1:%d,127.0.0.1:%d".formatted(one.clients(), other.clients());
       Thread job =
-          new Thread(
-              () ->
-                  run(
-                      "backup",
-                      "--target=" + backups,
-                      both,
-                      "--every=0.2s",
-                      "--command-timeout=3s"));
+          new Thread(() ->
+              run("backup", "--target=" + backups, both, "--every=0.2s", "--command-timeout=3s"));
       job.start();
       try {
         await().until(() -> !files().list().isEmpty());

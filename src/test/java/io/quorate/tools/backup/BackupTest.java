@@ -308,14 +308,13 @@ class BackupTest extends BackupFixture {
     Path key = Files.writeString(temp.resolve("key"), "A".repeat(43) + "=\n");
     Path metrics = temp.resolve("backup.prom");
     Thread schedule =
-        new Thread(
-            () ->
-                backUp(
-                    "--every=0.2s",
-                    "--base-every=0.5s",
-                    "--keep=1",
-                    "--encryption-key-file=" + key,
-                    "--metrics-file=" + metrics));
+        new Thread(() ->
+            backUp(
+                "--every=0.2s",
+                "--base-every=0.5s",
+                "--keep=1",
+                "--encryption-key-file=" + key,
+                "--metrics-file=" + metrics));
     schedule.start();
     await().until(() -> text.toString().lines().filter(line -> line.endsWith(".base")).count() > 2);
     schedule.interrupt();

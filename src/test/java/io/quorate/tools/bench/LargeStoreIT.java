@@ -90,13 +90,12 @@ class LargeStoreIT {
     void await(String what, Callable<Boolean> condition) {
       Awaitility.await(what)
           .atMost(WITHIN)
-          .until(
-              () -> {
-                boolean isAlive = process.isAlive();
-                boolean holds = condition.call();
-                assertThat(holds || isAlive).as("%s after%n%s", what, text()).isTrue();
-                return holds;
-              });
+          .until(() -> {
+            boolean isAlive = process.isAlive();
+            boolean holds = condition.call();
+            assertThat(holds || isAlive).as("%s after%n%s", what, text()).isTrue();
+            return holds;
+          });
     }
 
     String succeed() throws IOException {

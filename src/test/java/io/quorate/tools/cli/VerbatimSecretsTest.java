@@ -83,16 +83,14 @@ class VerbatimSecretsTest {
   private static String parsed(String flag, String... args) {
     List<String> values = new ArrayList<>(List.of("not parsed"));
     CommandLine line = new CommandLine(UtlMain.class);
-    line.setExecutionStrategy(
-        result -> {
-          values.set(0, result.subcommand().matchedOptionValue(flag, "not matched"));
-          return 0;
-        });
-    line.setParameterExceptionHandler(
-        (e, given) -> {
-          values.set(0, e.toString());
-          return 1;
-        });
+    line.setExecutionStrategy(result -> {
+      values.set(0, result.subcommand().matchedOptionValue(flag, "not matched"));
+      return 0;
+    });
+    line.setParameterExceptionHandler((e, given) -> {
+      values.set(0, e.toString());
+      return 1;
+    });
     CommandRunner.execute(line, args);
     return values.get(0);
   }

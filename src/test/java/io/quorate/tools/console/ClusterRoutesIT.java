@@ -95,9 +95,8 @@ class ClusterRoutesIT {
     List<Running> members = start(product, 3, "--metrics=extensive");
     ApiClient api = own(new ApiClient(members.get(0).url(), "--allow-writes"));
     JsonNode healthy =
-        api.overview(
-            all ->
-                texts(all.get("members"), "/product").equals(List.of(product, product, product)));
+        api.overview(all ->
+            texts(all.get("members"), "/product").equals(List.of(product, product, product)));
     for (String field : List.of("dbSize", "dbSizeInUse", "quota", "heapUsed", "appliedIndex")) {
       assertThat(texts(healthy.get("members"), "/" + field))
           .as(field)
@@ -106,11 +105,10 @@ class ClusterRoutesIT {
     assertThat(healthy.at("/members/0").has("heapMax")).isEqualTo(product.equals("quorate"));
     Client last = client(members.get(2));
     JsonNode loaded =
-        api.overview(
-            all -> {
-              get(last.put("load", "v"));
-              return hasPositive(all.at("/members/2/series/writeMillis"));
-            });
+        api.overview(all -> {
+          get(last.put("load", "v"));
+          return hasPositive(all.at("/members/2/series/writeMillis"));
+        });
     for (String name : List.of("writes", "proposals", "fsyncMillis", "receivedBytes")) {
       assertThat(hasPositive(loaded.at("/members/2/series/" + name))).as(name).isTrue();
     }
@@ -126,11 +124,10 @@ class ClusterRoutesIT {
     events.next("ready");
     members.get(0).kill().run();
     JsonNode degraded =
-        api.overview(
-            all ->
-                all.has("leader")
-                    && !all.get("leader").equals(former)
-                    && texts(all.get("members"), "/up").equals(List.of("false", "true", "true")));
+        api.overview(all ->
+            all.has("leader")
+                && !all.get("leader").equals(former)
+                && texts(all.get("members"), "/up").equals(List.of("false", "true", "true")));
     assertThat(degraded.at("/members/0/reasonCode").asText()).isEqualTo("unavailable");
     assertThat(degraded.at("/leaderChanges/0/to")).isEqualTo(degraded.get("leader"));
     assertThat(texts(degraded.get("leaderChanges"), "/from")).contains(former.asText());
@@ -153,10 +150,9 @@ class ClusterRoutesIT {
 
     members.subList(0, 2).forEach(member -> member.kill().run());
     JsonNode alone =
-        early.overview(
-            all ->
-                !all.has("leader")
-                    && texts(all.get("members"), "/up").equals(List.of("false", "false", "true")));
+        early.overview(all ->
+            !all.has("leader")
+                && texts(all.get("members"), "/up").equals(List.of("false", "false", "true")));
     assertThat(alone.at("/members/0/reason").asText())
         .isEqualTo(members.get(0).url() + ": " + SystemError.ECONNREFUSED.text());
     for (ApiClient api : List.of(early, own(new ApiClient(endpoints)))) {
@@ -230,10 +226,9 @@ class ClusterRoutesIT {
     ApiClient api = own(new ApiClient(member.url(), "--allow-writes"));
     await()
         .pollInterval(Duration.ofMillis(10))
-        .untilAsserted(
-            () ->
-                assertThatThrownBy(() -> get(client.put("full", "x".repeat(500_000))))
-                    .hasMessageContaining("space exceeded"));
+        .untilAsserted(() ->
+            assertThatThrownBy(() -> get(client.put("full", "x".repeat(500_000))))
+                .hasMessageContaining("space exceeded"));
     JsonNode full = api.overview(all -> all.get("alarms").size() == 1);
     JsonNode id = full.at("/alarms/0/member");
     assertThat(texts(full.at("/members/0/alarms"), "")).containsExactly("NOSPACE");

@@ -184,7 +184,8 @@ class KeyRoutesTest extends StoreFixture {
     String object =
         """
         {"metadata":{"managedFields":[{"manager":"kubectl%d","fieldsV1":{"f:a":[1]}},{"b":1}],\
-        "name":"web"},"spec":{"replicas":%<d}}""";
+        "name":"web"},"spec":{"replicas":%<d}}\
+        """;
     long first = put("k", object.formatted(1));
     put("k", object.formatted(5));
 

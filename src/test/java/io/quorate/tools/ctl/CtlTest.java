@@ -82,11 +82,10 @@ class CtlTest {
 
   private static Stream<DynamicTest> compared(List<Recorded> commands, List<List<String>> answers) {
     return IntStream.range(0, commands.size())
-        .mapToObj(
-            i ->
-                DynamicTest.dynamicTest(
-                    commands.get(i).line(),
-                    () -> assertThat(answers.get(i)).isEqualTo(commands.get(i).answer())));
+        .mapToObj(i ->
+            DynamicTest.dynamicTest(
+                commands.get(i).line(),
+                () -> assertThat(answers.get(i)).isEqualTo(commands.get(i).answer())));
   }
 
   private List<String> ctl(String endpoint, Recorded command, String lease, StringBuilder printed) {
@@ -150,12 +149,11 @@ class CtlTest {
     assertThat(Commands.root().group().all())
         .filteredOn(command -> command.action() == null)
         .isNotEmpty()
-        .allSatisfy(
-            group -> {
-              Result result = run("127.0.0.1:1", "", List.of(group.name(), "xyz", "file"));
-              assertThat(result.exit()).isEqualTo(1);
-              assertThat(result.err()).contains("unknown command \"xyz\"", "ctl " + group.name());
-            });
+        .allSatisfy(group -> {
+          Result result = run("127.0.0.1:1", "", List.of(group.name(), "xyz", "file"));
+          assertThat(result.exit()).isEqualTo(1);
+          assertThat(result.err()).contains("unknown command \"xyz\"", "ctl " + group.name());
+        });
   }
 
   @Test

@@ -300,10 +300,8 @@ class RevertTest {
         .isEqualTo(inside);
     assertThat(read("/k/"))
         .hasSameSizeAs(inside)
-        .allMatch(
-            kv ->
-                kv.modRevision()
-                    == gone + (kv.keyText().matches(".*/(pods|namespaces)/.*") ? 2 : 1));
+        .allMatch(kv ->
+            kv.modRevision() == gone + (kv.keyText().matches(".*/(pods|namespaces)/.*") ? 2 : 1));
   }
 
   @Test

@@ -330,31 +330,28 @@ class InspectorTest extends StoreFixture {
         .filter(key -> key.startsWith(prefix))
         .flatMap(key -> changesUpTo(key, at).stream().limit(1))
         .filter(change -> !change.getDeleted())
-        .map(
-            change ->
-                KeySummary.newBuilder()
-                    .setKey(change.getKv().getKey())
-                    .setCreateRevision(change.getKv().getCreateRevision())
-                    .setModRevision(change.getKv().getModRevision())
-                    .setVersion(change.getKv().getVersion())
-                    .setValueBytes(change.getValueBytes())
-                    .build())
+        .map(change ->
+            KeySummary.newBuilder()
+                .setKey(change.getKv().getKey())
+                .setCreateRevision(change.getKv().getCreateRevision())
+                .setModRevision(change.getKv().getModRevision())
+                .setVersion(change.getKv().getVersion())
+                .setValueBytes(change.getValueBytes())
+                .build())
         .toList();
   }
 
   /** Puts the keys with a value and deletes the others, in one transaction. */
   private void write(Map<String, Optional<String>> changes) {
     TxnRequest.Builder txn = TxnRequest.newBuilder();
-    changes.forEach(
-        (key, value) ->
-            txn.addSuccess(
-                value.isPresent()
-                    ? RequestOp.newBuilder()
-                        .setRequestPut(
-                            PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value.get())))
-                    : RequestOp.newBuilder()
-                        .setRequestDeleteRange(
-                            DeleteRangeRequest.newBuilder().setKey(bytes(key)))));
+    changes.forEach((key, value) ->
+        txn.addSuccess(
+            value.isPresent()
+                ? RequestOp.newBuilder()
+                    .setRequestPut(
+                        PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value.get())))
+                : RequestOp.newBuilder()
+                    .setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(bytes(key)))));
     revision = calls.call(RpcMethods.TXN, txn.build()).getHeader().getRevision();
     changes.forEach(this::remember);
   }

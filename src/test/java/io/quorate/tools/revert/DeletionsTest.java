@@ -398,13 +398,10 @@ class DeletionsTest {
     List<Deletion> loops =
         list("", "").stream()
             .filter(it -> it.first() > start)
-            .filter(
-                it ->
-                    it.removals()
-                        .anyMatch(
-                            one ->
-                                accident.looped.stream()
-                                    .anyMatch(key -> key.startsWith(one.key().utf8()))))
+            .filter(it ->
+                it.removals()
+                    .anyMatch(one ->
+                        accident.looped.stream().anyMatch(key -> key.startsWith(one.key().utf8()))))
             .toList();
     assertThat(loops).as("the deletions of one loop").hasSize(1);
 

@@ -101,14 +101,13 @@ class NamespaceRevertTest {
   void oneCommandBringsItBackAfterACompactionWithoutItsRunningPods() {
     createShop();
     IntStream.range(0, 6)
-        .forEach(
-            i ->
-                put(
-                    "configmaps/shop/c" + i,
-                    "ConfigMap",
-                    "c" + i,
-                    "",
-                    ",'x':'" + "x".repeat(200_000) + "'"));
+        .forEach(i ->
+            put(
+                "configmaps/shop/c" + i,
+                "ConfigMap",
+                "c" + i,
+                "",
+                ",'x':'" + "x".repeat(200_000) + "'"));
     put("namespaces/shop", "Namespace", "n", ENDING, FINALIZED);
     delete("secrets/");
     put("namespaces/shop", "Namespace", "n", ENDING, "");

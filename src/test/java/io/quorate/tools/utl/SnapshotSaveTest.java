@@ -126,9 +126,8 @@ class SnapshotSaveTest {
   @Test
   void refusesAMissingDirectoryInTheWordsOfEtcdctl() {
     Path file = dir.resolve("none/s.db");
-    assertThatThrownBy(
-            () ->
-                SnapshotSave.save(new ChunkPublisher(1, null, true), file, WaitLimit.MAX, b -> {}))
+    assertThatThrownBy(() ->
+            SnapshotSave.save(new ChunkPublisher(1, null, true), file, WaitLimit.MAX, b -> {}))
         .hasMessage("could not open %s.part (open %s.part: no such file or directory)", file, file);
   }
 }

@@ -189,11 +189,10 @@ class ValuesTest {
 
   private static int[] unsafe(String text) {
     return text.codePoints()
-        .filter(
-            c ->
-                Character.isISOControl(c)
-                    || Character.getType(c) == Character.FORMAT
-                    || Character.getType(c) == Character.SURROGATE)
+        .filter(c ->
+            Character.isISOControl(c)
+                || Character.getType(c) == Character.FORMAT
+                || Character.getType(c) == Character.SURROGATE)
         .toArray();
   }
 }

@@ -67,15 +67,14 @@ public final class WriteBatcher extends ChannelOutboundHandlerAdapter {
 
   private static void write(ChannelHandlerContext ctx, Batch whole) {
     ctx.write(whole.bytes())
-        .addListener(
-            written -> {
-              for (ChannelPromise promise : whole.promises()) {
-                if (written.isSuccess()) {
-                  promise.trySuccess();
-                } else {
-                  promise.tryFailure(written.cause());
-                }
-              }
-            });
+        .addListener(written -> {
+          for (ChannelPromise promise : whole.promises()) {
+            if (written.isSuccess()) {
+              promise.trySuccess();
+            } else {
+              promise.tryFailure(written.cause());
+            }
+          }
+        });
   }
 }

@@ -145,11 +145,10 @@ final class BidiStreamCall extends StreamingCall {
     claim.reserve(WAITING_BYTES + message.length);
     if (!requests.add(message) && !paused.getAndSet(true)) {
       out.pauseRequests();
-      requests.whenEmpty(
-          () -> {
-            paused.set(false);
-            out.resumeRequests();
-          });
+      requests.whenEmpty(() -> {
+        paused.set(false);
+        out.resumeRequests();
+      });
     }
   }
 

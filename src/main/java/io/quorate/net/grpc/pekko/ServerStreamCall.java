@@ -58,12 +58,11 @@ final class ServerStreamCall extends StreamingCall {
         };
     handle(message)
         .thenAcceptAsync(response -> send(response, onStopped), dispatcher)
-        .exceptionally(
-            failure -> {
-              fail(failure);
-              onStopped.run();
-              return null;
-            });
+        .exceptionally(failure -> {
+          fail(failure);
+          onStopped.run();
+          return null;
+        });
   }
 
   private void send(HttpResponse response, Runnable onStopped) {

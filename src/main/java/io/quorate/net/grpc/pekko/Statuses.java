@@ -38,14 +38,13 @@ final class Statuses {
 
   /** The status in the trailers of a response, or in the headers of one without messages. */
   static GrpcStatus of(Iterable<HttpHeader> fields) {
-    return GrpcStatus.of(
-        name -> {
-          for (HttpHeader field : fields) {
-            if (field.is(name)) {
-              return field.value();
-            }
-          }
-          return null;
-        });
+    return GrpcStatus.of(name -> {
+      for (HttpHeader field : fields) {
+        if (field.is(name)) {
+          return field.value();
+        }
+      }
+      return null;
+    });
   }
 }

@@ -48,10 +48,9 @@ public final class QuotaGuard {
       return write.get();
     }
     return alarm()
-        .handle(
-            (response, failure) -> {
-              throw EtcdError.NO_SPACE.exception();
-            });
+        .handle((response, failure) -> {
+          throw EtcdError.NO_SPACE.exception();
+        });
   }
 
   /** Concurrent writes share one proposal. */

@@ -61,11 +61,10 @@ public final class StateQuota {
     }
     return catchUp
         .get()
-        .thenCompose(
-            caughtUp -> {
-              failuresAtCatchUp.accumulateAndGet(failed, Math::max);
-              return admit(added, propose);
-            });
+        .thenCompose(caughtUp -> {
+          failuresAtCatchUp.accumulateAndGet(failed, Math::max);
+          return admit(added, propose);
+        });
   }
 
   /** The error for a request beyond a limit of the replicated state. */
@@ -92,12 +91,11 @@ public final class StateQuota {
       inFlight.addAndGet(-added);
       throw refused;
     }
-    return outcome.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            failures.incrementAndGet();
-          }
-          inFlight.addAndGet(-added);
-        });
+    return outcome.whenComplete((done, failure) -> {
+      if (failure != null) {
+        failures.incrementAndGet();
+      }
+      inFlight.addAndGet(-added);
+    });
   }
 }

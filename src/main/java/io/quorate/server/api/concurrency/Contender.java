@@ -100,21 +100,18 @@ final class Contender {
   CompletionStage<Place> join(long lease, ByteString value) {
     return client
         .lease(lease)
-        .thenCompose(
-            id -> {
-              ByteString key = ContenderCalls.key(name, id);
-              return client
-                  .txn(
-                      TxnRequest.newBuilder()
-                          .addCompare(ContenderCalls.isCreated(key, 0))
-                          .addSuccess(ContenderCalls.put(key, value, id))
-                          .addSuccess(
-                              ContenderCalls.get(ContenderCalls.first(name).setKeysOnly(true)))
-                          .addFailure(ContenderCalls.get(RangeRequest.newBuilder().setKey(key)))
-                          .addFailure(
-                              ContenderCalls.get(ContenderCalls.first(name).setKeysOnly(true))))
-                  .thenApply(response -> place(key, id, value, response));
-            });
+        .thenCompose(id -> {
+          ByteString key = ContenderCalls.key(name, id);
+          return client
+              .txn(
+                  TxnRequest.newBuilder()
+                      .addCompare(ContenderCalls.isCreated(key, 0))
+                      .addSuccess(ContenderCalls.put(key, value, id))
+                      .addSuccess(ContenderCalls.get(ContenderCalls.first(name).setKeysOnly(true)))
+                      .addFailure(ContenderCalls.get(RangeRequest.newBuilder().setKey(key)))
+                      .addFailure(ContenderCalls.get(ContenderCalls.first(name).setKeysOnly(true))))
+              .thenApply(response -> place(key, id, value, response));
+        });
   }
 
   private static Place place(ByteString key, long lease, ByteString value, TxnResponse response) {
@@ -135,13 +132,12 @@ final class Contender {
   /** Completes when the contender at {@code place} is first. If it fails, the key is deleted. */
   CompletionStage<Place> awaitTurn(Place place) {
     var unused =
-        turn.whenComplete(
-            (first, failure) -> {
-              // A client that was sent away may have taken the same place at another member.
-              if (failure != null && !client.wasDisconnected().getAsBoolean()) {
-                withdraw(place);
-              }
-            });
+        turn.whenComplete((first, failure) -> {
+          // A client that was sent away may have taken the same place at another member.
+          if (failure != null && !client.wasDisconnected().getAsBoolean()) {
+            withdraw(place);
+          }
+        });
     if (place.isFirst()) {
       turn.complete(place);
     } else {
@@ -157,16 +153,15 @@ final class Contender {
                 .setSortOrder(RangeRequest.SortOrder.DESCEND)
                 .setMaxCreateRevision(place.revision() - 1)
                 .setKeysOnly(true))
-        .whenComplete(
-            (older, failure) -> {
-              if (failure != null) {
-                turn.completeExceptionally(failure);
-              } else if (older.getKvsCount() == 0) {
-                turn.complete(place);
-              } else {
-                awaitDeletion(place, older);
-              }
-            });
+        .whenComplete((older, failure) -> {
+          if (failure != null) {
+            turn.completeExceptionally(failure);
+          } else if (older.getKvsCount() == 0) {
+            turn.complete(place);
+          } else {
+            awaitDeletion(place, older);
+          }
+        });
   }
 
   private void awaitDeletion(Place place, RangeResponse older) {
@@ -196,14 +191,13 @@ final class Contender {
             TxnRequest.newBuilder()
                 .addCompare(ContenderCalls.isCreated(place.key(), place.revision()))
                 .addSuccess(ContenderCalls.delete(place.key())))
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure != null) {
-                LOG.atDebug()
-                    .addKeyValue("lease", place.lease())
-                    .addKeyValue("error", Failures.unwrap(failure).getMessage())
-                    .log("the key of a client that gave up remains until its lease expires");
-              }
-            });
+        .whenComplete((deleted, failure) -> {
+          if (failure != null) {
+            LOG.atDebug()
+                .addKeyValue("lease", place.lease())
+                .addKeyValue("error", Failures.unwrap(failure).getMessage())
+                .log("the key of a client that gave up remains until its lease expires");
+          }
+        });
   }
 }

@@ -110,9 +110,8 @@ record ContenderCalls(LocalCalls calls, RequestContext client, BooleanSupplier w
 
   /** The result of {@code stage}, or the text of its failure. As in etcd, the code is UNKNOWN. */
   static <T> CompletionStage<T> reported(CompletionStage<T> stage) {
-    return stage.exceptionally(
-        failure -> {
-          throw new EtcdException(Code.UNKNOWN, EtcdExceptions.of(failure).text());
-        });
+    return stage.exceptionally(failure -> {
+      throw new EtcdException(Code.UNKNOWN, EtcdExceptions.of(failure).text());
+    });
   }
 }

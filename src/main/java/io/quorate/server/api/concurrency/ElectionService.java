@@ -54,11 +54,10 @@ public final class ElectionService implements Election {
     LeaderObserver observer =
         new LeaderObserver(
             client, request.getName(), call.context().holder().claim(HeapUse.RESPONSES));
-    call.onDone(
-        () -> {
-          observer.close();
-          state.close();
-        });
+    call.onDone(() -> {
+      observer.close();
+      state.close();
+    });
     return observer.start();
   }
 
@@ -73,17 +72,16 @@ public final class ElectionService implements Election {
         .join(request.getLease(), request.getValue())
         .thenCompose(place -> update(place, request.getValue()))
         .thenCompose(contender::awaitTurn)
-        .thenApply(
-            place ->
-                CampaignResponse.newBuilder()
-                    .setHeader(place.header())
-                    .setLeader(
-                        LeaderKey.newBuilder()
-                            .setName(request.getName())
-                            .setKey(place.key())
-                            .setRev(place.revision())
-                            .setLease(place.lease()))
-                    .build());
+        .thenApply(place ->
+            CampaignResponse.newBuilder()
+                .setHeader(place.header())
+                .setLeader(
+                    LeaderKey.newBuilder()
+                        .setName(request.getName())
+                        .setKey(place.key())
+                        .setRev(place.revision())
+                        .setLease(place.lease()))
+                .build());
   }
 
   /** Writes the value if the lease had a key with another one. */
@@ -100,13 +98,12 @@ public final class ElectionService implements Election {
             TxnRequest.newBuilder()
                 .addCompare(ContenderCalls.isCreated(key, revision))
                 .addSuccess(ContenderCalls.put(key, value, lease)))
-        .thenApply(
-            response -> {
-              if (!response.getSucceeded()) {
-                throw failure("election: not leader");
-              }
-              return response.getHeader();
-            });
+        .thenApply(response -> {
+          if (!response.getSucceeded()) {
+            throw failure("election: not leader");
+          }
+          return response.getHeader();
+        });
   }
 
   private static EtcdException failure(String text) {
@@ -136,16 +133,15 @@ public final class ElectionService implements Election {
     return ContenderCalls.reported(
         client
             .range(ContenderCalls.first(request.getName()))
-            .thenApply(
-                first -> {
-                  if (first.getKvsCount() == 0) {
-                    throw failure("election: no leader");
-                  }
-                  return LeaderResponse.newBuilder()
-                      .setHeader(first.getHeader())
-                      .setKv(first.getKvs(0))
-                      .build();
-                }));
+            .thenApply(first -> {
+              if (first.getKvsCount() == 0) {
+                throw failure("election: no leader");
+              }
+              return LeaderResponse.newBuilder()
+                  .setHeader(first.getHeader())
+                  .setKv(first.getKvs(0))
+                  .build();
+            }));
   }
 
   @Override

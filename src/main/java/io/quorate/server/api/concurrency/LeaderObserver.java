@@ -44,11 +44,10 @@ final class LeaderObserver {
   Source<LeaderResponse, NotUsed> start() {
     find();
     return out.source()
-        .map(
-            response -> {
-              reservation.release(trackedBytes(response));
-              return response;
-            });
+        .map(response -> {
+          reservation.release(trackedBytes(response));
+          return response;
+        });
   }
 
   /** The call is over. */
@@ -67,16 +66,15 @@ final class LeaderObserver {
   private void find() {
     client
         .range(ContenderCalls.first(name))
-        .whenComplete(
-            (first, failure) -> {
-              if (failure != null) {
-                out.complete();
-              } else if (first.getKvsCount() == 0) {
-                awaitLeader(first.getHeader().getRevision());
-              } else {
-                announce(first.getHeader(), first.getKvs(0));
-              }
-            });
+        .whenComplete((first, failure) -> {
+          if (failure != null) {
+            out.complete();
+          } else if (first.getKvsCount() == 0) {
+            awaitLeader(first.getHeader().getRevision());
+          } else {
+            announce(first.getHeader(), first.getKvs(0));
+          }
+        });
   }
 
   private void awaitLeader(long revision) {

@@ -58,13 +58,12 @@ public final class LockService implements Lock {
     }
     return client
         .range(RangeRequest.newBuilder().setKey(place.key()))
-        .thenApply(
-            own -> {
-              if (own.getKvsCount() == 0) {
-                throw new EtcdException(Code.UNKNOWN, "mutex: session is expired");
-              }
-              return response.setHeader(own.getHeader()).build();
-            });
+        .thenApply(own -> {
+          if (own.getKvsCount() == 0) {
+            throw new EtcdException(Code.UNKNOWN, "mutex: session is expired");
+          }
+          return response.setHeader(own.getHeader()).build();
+        });
   }
 
   @Override

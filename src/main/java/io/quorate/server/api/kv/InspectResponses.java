@@ -162,18 +162,17 @@ final class InspectResponses {
     Coverage.Builder reach = reach(undo, revision);
     undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
     undo.evictedAfter(revision, keys)
-        .forEach(
-            (prefix, last) -> {
-              reach
-                  .addEvictionsBuilder()
-                  .setPrefix(string(prefix))
-                  .setRevision(last.revision())
-                  .setUnixSeconds(undo.secondsOf(last.revision()))
-                  .setDeletionRevision(last.deletion());
-              if (last.deletion() > 0) {
-                reach.addExcluded(string(prefix));
-              }
-            });
+        .forEach((prefix, last) -> {
+          reach
+              .addEvictionsBuilder()
+              .setPrefix(string(prefix))
+              .setRevision(last.revision())
+              .setUnixSeconds(undo.secondsOf(last.revision()))
+              .setDeletionRevision(last.deletion());
+          if (last.deletion() > 0) {
+            reach.addExcluded(string(prefix));
+          }
+        });
     return reach;
   }
 

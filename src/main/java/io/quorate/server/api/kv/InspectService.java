@@ -276,12 +276,11 @@ public final class InspectService implements Inspect {
     call.context().stages().enter(Stage.READING);
     return node.usage()
         .usage(query, request.getMaxAgeMillis(), call::isDone)
-        .thenCompose(
-            result -> {
-              // The role may have been revoked, and keys written, during the scan.
-              shared.authenticator().requester(call.context()).checkRoot(node.state().auth());
-              return send(InspectResponses.usage(header(result.usage().revision()), result, limit));
-            });
+        .thenCompose(result -> {
+          // The role may have been revoked, and keys written, during the scan.
+          shared.authenticator().requester(call.context()).checkRoot(node.state().auth());
+          return send(InspectResponses.usage(header(result.usage().revision()), result, limit));
+        });
   }
 
   @Override

@@ -253,15 +253,13 @@ public final class KvService implements KV {
         .propose(
             shared.authenticator().requester(call.context()),
             new StateMachineCommand.Compact(request.getRevision()))
-        .thenCompose(
-            response ->
-                request.getPhysical()
-                    ? node.maintenance().whenCompacted().thenApply(compacted -> response)
-                    : CompletableFuture.completedFuture(response))
-        .thenApply(
-            response ->
-                CompactionResponse.newBuilder()
-                    .setHeader(ResponseHeaderCodec.message(node, node.revision()))
-                    .build());
+        .thenCompose(response ->
+            request.getPhysical()
+                ? node.maintenance().whenCompacted().thenApply(compacted -> response)
+                : CompletableFuture.completedFuture(response))
+        .thenApply(response ->
+            CompactionResponse.newBuilder()
+                .setHeader(ResponseHeaderCodec.message(node, node.revision()))
+                .build());
   }
 }

@@ -269,12 +269,11 @@ final class TwoPassRange<T extends Message> {
           passed.setPlain(kv.key());
           return visitor.visit(kv);
         };
-    access.read(
-        view -> {
-          checkHeld(view);
-          return RangeReader.scan(
-              view, rest(passed.get()), readRevision, Long.MAX_VALUE, false, noting);
-        });
+    access.read(view -> {
+      checkHeld(view);
+      return RangeReader.scan(
+          view, rest(passed.get()), readRevision, Long.MAX_VALUE, false, noting);
+    });
   }
 
   /** The part of the range that follows the key {@code passed}; all of it if that is null. */

@@ -177,15 +177,14 @@ final class StoredEventsSender {
     return settings
         .access()
         .store()
-        .read(
-            view -> {
-              if (hold.isBroken() && view.compacted() >= revision) {
-                throw EtcdError.COMPACTED.exception();
-              }
-              return view.revision() < revision
-                  ? null
-                  : stored.read(view, from, withPrevious, bytesMax);
-            });
+        .read(view -> {
+          if (hold.isBroken() && view.compacted() >= revision) {
+            throw EtcdError.COMPACTED.exception();
+          }
+          return view.revision() < revision
+              ? null
+              : stored.read(view, from, withPrevious, bytesMax);
+        });
   }
 
   private void end(@Nullable Delivery last) {

@@ -156,13 +156,12 @@ public final class WatchService implements StreamMethod {
         actor.tell(new WatchActor.Refuse(id, WatchHub.NO_ROOM));
       }
       actor.tell(
-          new WatchActor.Fence(
-              () -> {
-                waiting.release(hasRoom ? bytes : REQUEST_BYTES);
-                if (pauses) {
-                  out.resumeRequests();
-                }
-              }));
+          new WatchActor.Fence(() -> {
+            waiting.release(hasRoom ? bytes : REQUEST_BYTES);
+            if (pauses) {
+              out.resumeRequests();
+            }
+          }));
     }
 
     private void pass(WatchRequest request) {

@@ -150,22 +150,20 @@ public final class PodLifecycle {
         withOrdinals(this::findExistingCluster);
       }
     } else if (state.isLeader()) {
-      withOrdinals(
-          wanted -> {
-            removeScaledDown(wanted);
-            findLargerCluster(wanted);
-          });
+      withOrdinals(wanted -> {
+        removeScaledDown(wanted);
+        findLargerCluster(wanted);
+      });
     }
   }
 
   private void withOrdinals(Consumer<PodOrdinals> action) {
     api.get()
         .thenAccept(action)
-        .exceptionally(
-            failure -> {
-              LOG.debug("cannot read the replica count", failure);
-              return null;
-            });
+        .exceptionally(failure -> {
+          LOG.debug("cannot read the replica count", failure);
+          return null;
+        });
   }
 
   /** Whether this member belongs to a new cluster in which no member has started yet. */
@@ -179,12 +177,11 @@ public final class PodLifecycle {
    */
   private void findExistingCluster(PodOrdinals wanted) {
     findForeign(otherPods(wanted), Incarnation.UNKNOWN)
-        .thenAccept(
-            foreign -> {
-              if (!foreign.isEmpty() && isForming()) {
-                otherCluster.complete(MemberGoneException.otherCluster(foreign.get(0).id()));
-              }
-            });
+        .thenAccept(foreign -> {
+          if (!foreign.isEmpty() && isForming()) {
+            otherCluster.complete(MemberGoneException.otherCluster(foreign.get(0).id()));
+          }
+        });
   }
 
   private Stream<List<String>> otherPods(PodOrdinals wanted) {
@@ -247,12 +244,11 @@ public final class PodLifecycle {
       return;
     }
     findForeign(otherPods(wanted), state.summary().incarnation())
-        .thenAccept(
-            foreign -> {
-              if (foreign.size() > wanted.replicas() / 2) {
-                otherCluster.complete(mismatch(foreign.get(0)));
-              }
-            });
+        .thenAccept(foreign -> {
+          if (foreign.size() > wanted.replicas() / 2) {
+            otherCluster.complete(mismatch(foreign.get(0)));
+          }
+        });
   }
 
   /**
@@ -283,13 +279,12 @@ public final class PodLifecycle {
   /** Leaves the cluster after a scale-down; see {@link RunningMember#leave}. */
   public CompletionStage<Void> leave() {
     return api.get()
-        .exceptionally(
-            failure -> {
-              LOG.atWarn()
-                  .addKeyValue("reason", failure.getMessage())
-                  .log("cannot read the replica count; remaining a member");
-              return NOBODY_LEAVES;
-            })
+        .exceptionally(failure -> {
+          LOG.atWarn()
+              .addKeyValue("reason", failure.getMessage())
+              .log("cannot read the replica count; remaining a member");
+          return NOBODY_LEAVES;
+        })
         .thenCompose(wanted -> isScaledDown(wanted) ? leave(wanted.replicas()) : done());
   }
 
@@ -308,34 +303,32 @@ public final class PodLifecycle {
     state.failed().thenAccept(cause -> left.complete(true));
     self.transferLeadership().get().thenAccept(transferee -> tryToLeave(left, refusal));
     self.scheduler().accept(LEAVE_TIMEOUT, () -> left.complete(false));
-    return left.thenAccept(
-        told -> {
-          String reason = refusal.get();
-          if (!told && reason != null) {
-            LOG.atWarn()
-                .addKeyValue("reason", reason)
-                .log(
-                    "cannot leave the cluster; the remaining majority will remove this"
-                        + " member later");
-          }
-        });
+    return left.thenAccept(told -> {
+      String reason = refusal.get();
+      if (!told && reason != null) {
+        LOG.atWarn()
+            .addKeyValue("reason", reason)
+            .log(
+                "cannot leave the cluster; the remaining majority will remove this"
+                    + " member later");
+      }
+    });
   }
 
   private void tryToLeave(
       CompletableFuture<Boolean> left, AtomicReference<@Nullable String> refusal) {
     self.changes()
         .remove(state.memberId())
-        .whenComplete(
-            (answer, refused) -> {
-              if (refused == null) {
-                // This member runs until it applies its own removal. If one of two members remains,
-                // it may need an acknowledgement of this one to commit that removal.
-                LOG.info("left the cluster");
-                refusal.set(null);
-              } else if (!left.isDone()) {
-                refusal.set(String.valueOf(EtcdExceptions.of(refused).getMessage()));
-                self.scheduler().accept(RETRY_DELAY, () -> tryToLeave(left, refusal));
-              }
-            });
+        .whenComplete((answer, refused) -> {
+          if (refused == null) {
+            // This member runs until it applies its own removal. If one of two members remains,
+            // it may need an acknowledgement of this one to commit that removal.
+            LOG.info("left the cluster");
+            refusal.set(null);
+          } else if (!left.isDone()) {
+            refusal.set(String.valueOf(EtcdExceptions.of(refused).getMessage()));
+            self.scheduler().accept(RETRY_DELAY, () -> tryToLeave(left, refusal));
+          }
+        });
   }
 }

@@ -162,9 +162,8 @@ public final class RegistryBootstrap {
     }
     List<Founders.Founder> all =
         await(client.range(Range.prefix(keys.members()))).kvs().stream()
-            .map(
-                kv ->
-                    new Founders.Founder(kv.keyText(), kv.valueText().strip(), kv.createRevision()))
+            .map(kv ->
+                new Founders.Founder(kv.keyText(), kv.valueText().strip(), kv.createRevision()))
             .filter(RegistryBootstrap::isValid)
             .toList();
     return new Founders(Founders.sizeOf(size.get().valueText()), all);

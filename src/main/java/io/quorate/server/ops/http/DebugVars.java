@@ -92,15 +92,14 @@ final class DebugVars {
         nameOf(raft.role()),
         raft.applied(),
         details.replicas().stream()
-            .map(
-                replica ->
-                    String.format(
-                        Locale.ROOT,
-                        "\"%x\":{\"match\":%d,\"next\":%d,\"state\":\"State%s\"}",
-                        replica.id(),
-                        replica.match(),
-                        replica.next(),
-                        replica.state()))
+            .map(replica ->
+                String.format(
+                    Locale.ROOT,
+                    "\"%x\":{\"match\":%d,\"next\":%d,\"state\":\"State%s\"}",
+                    replica.id(),
+                    replica.match(),
+                    replica.next(),
+                    replica.state()))
             .collect(Collectors.joining(",")));
   }
 

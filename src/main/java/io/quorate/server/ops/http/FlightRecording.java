@@ -54,11 +54,10 @@ final class FlightRecording {
     }
     // These threads are not those of the member, so that a recording ends even if the member has.
     return CompletableFuture.supplyAsync(FlightRecording::begin)
-        .thenCompose(
-            recording ->
-                CompletableFuture.supplyAsync(
-                    () -> end(recording),
-                    CompletableFuture.delayedExecutor(duration.toMillis(), TimeUnit.MILLISECONDS)))
+        .thenCompose(recording ->
+            CompletableFuture.supplyAsync(
+                () -> end(recording),
+                CompletableFuture.delayedExecutor(duration.toMillis(), TimeUnit.MILLISECONDS)))
         .whenComplete((file, failure) -> running.set(false));
   }
 

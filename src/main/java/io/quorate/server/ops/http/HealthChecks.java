@@ -38,14 +38,13 @@ final class HealthChecks {
     CompletionStage<ReportLine> run() {
       return check
           .get()
-          .thenApply(
-              why -> {
-                boolean passes = why.isEmpty();
-                passing = passes;
-                (passes ? passed : failed).increment();
-                String text = passes ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + why;
-                return new ReportLine(passes, passes ? text : text + "\n");
-              });
+          .thenApply(why -> {
+            boolean passes = why.isEmpty();
+            passing = passes;
+            (passes ? passed : failed).increment();
+            String text = passes ? "[+]" + name + " ok\n" : "[-]" + name + " failed: " + why;
+            return new ReportLine(passes, passes ? text : text + "\n");
+          });
     }
 
     boolean hasRun() {
@@ -99,12 +98,11 @@ final class HealthChecks {
     List<CompletableFuture<ReportLine>> lines = new ArrayList<>();
     checks.forEach(check -> lines.add(check.run().toCompletableFuture()));
     CompletionStage<Void> all = CompletableFuture.allOf(lines.toArray(CompletableFuture[]::new));
-    all.thenRun(
-        () ->
-            answer(
-                lines.stream().map(CompletableFuture::join).toList(),
-                call.query("verbose") != null,
-                reply));
+    all.thenRun(() ->
+        answer(
+            lines.stream().map(CompletableFuture::join).toList(),
+            call.query("verbose") != null,
+            reply));
   }
 
   private static void answer(List<ReportLine> lines, boolean verbose, HttpRoutes.Reply reply) {

@@ -63,11 +63,10 @@ final class MetricsPage {
             WATCH_STATS_TIMEOUT,
             node.threads().system().scheduler())
         .handle((stats, late) -> late == null ? render(stats) : render(null))
-        .whenComplete(
-            (page, failure) -> {
-              inFlight.decrementAndGet();
-              answers.increment();
-            });
+        .whenComplete((page, failure) -> {
+          inFlight.decrementAndGet();
+          answers.increment();
+        });
   }
 
   private String render(@Nullable WatchStats watches) {

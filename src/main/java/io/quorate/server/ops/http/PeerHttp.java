@@ -114,17 +114,16 @@ public final class PeerHttp implements HttpRoutes {
   private void downgradeEnabled(Reply reply) {
     requests
         .readIndex()
-        .whenComplete(
-            (confirmed, failure) -> {
-              if (failure == null) {
-                boolean enabled = state.summary().versions().downgradeTarget().isPresent();
-                HttpReplies.send(reply, "text/plain", clusterId(), "" + enabled);
-              } else {
-                HttpReplies.error(
-                    reply,
-                    INTERNAL_ERROR,
-                    "failed linearized read: " + EtcdExceptions.of(failure).text());
-              }
-            });
+        .whenComplete((confirmed, failure) -> {
+          if (failure == null) {
+            boolean enabled = state.summary().versions().downgradeTarget().isPresent();
+            HttpReplies.send(reply, "text/plain", clusterId(), "" + enabled);
+          } else {
+            HttpReplies.error(
+                reply,
+                INTERNAL_ERROR,
+                "failed linearized read: " + EtcdExceptions.of(failure).text());
+          }
+        });
   }
 }

@@ -52,11 +52,10 @@ final class CallSpans implements MethodTable.Interceptor {
       try {
         // Proposals find the span in the context of this thread.
         (hasOperation ? parent.with(operation) : parent)
-            .wrap(
-                () -> {
-                  next.call(context, array, offset, length, new TracedReply(reply, end));
-                  return true;
-                })
+            .wrap(() -> {
+              next.call(context, array, offset, length, new TracedReply(reply, end));
+              return true;
+            })
             .call();
       } catch (EtcdException e) {
         end.end(e.code());

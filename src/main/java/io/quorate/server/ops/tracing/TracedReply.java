@@ -25,12 +25,11 @@ final class TracedReply extends ForwardingReply {
   @Override
   public ResponseStream stream(Runnable onDrained) {
     ResponseStream parts =
-        super.stream(
-            () -> {
-              // If the stream was closed, the call has ended already.
-              end.end(Code.CANCELLED);
-              onDrained.run();
-            });
+        super.stream(() -> {
+          // If the stream was closed, the call has ended already.
+          end.end(Code.CANCELLED);
+          onDrained.run();
+        });
     return new TracedStream(parts, end);
   }
 

@@ -114,12 +114,11 @@ final class HttpTransport implements SdkHttpClient {
             .method(request.httpRequest().method().name(), BodyPublishers.ofByteArray(body));
     request
         .httpRequest()
-        .forEachHeader(
-            (name, values) -> {
-              if (!OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-                values.forEach(value -> sent.header(name, value));
-              }
-            });
+        .forEachHeader((name, values) -> {
+          if (!OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+            values.forEach(value -> sent.header(name, value));
+          }
+        });
     proxies
         .of(url)
         .map(URI::getUserInfo)

@@ -73,10 +73,9 @@ final class Proxies extends ProxySelector {
         || (address != null && address.isLoopbackAddress())
         || Stream.of(variable("NO_PROXY").orElse("").toLowerCase(Locale.ROOT).split(",", -1))
             .map(entry -> entry.strip().replaceFirst("^([^:]*|\\[.*]):" + port(url) + "$", "$1"))
-            .anyMatch(
-                entry ->
-                    entry.equals("*")
-                        || (address == null ? hasName(entry, host) : hasAddress(entry, address)));
+            .anyMatch(entry ->
+                entry.equals("*")
+                    || (address == null ? hasName(entry, host) : hasAddress(entry, address)));
   }
 
   /** A name stands for itself and all below it; with a leading dot, only for those below. */

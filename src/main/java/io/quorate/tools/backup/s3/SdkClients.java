@@ -93,10 +93,9 @@ final class SdkClients {
         .region(Region.of(settings.region()))
         .credentialsProvider(keys)
         .defaultsMode(DefaultsMode.STANDARD)
-        .overrideConfiguration(
-            all ->
-                all.defaultProfileFile(SharedProfile.NONE.files())
-                    .retryStrategy(retries)
-                    .addExecutionInterceptor(new ResultCheck()));
+        .overrideConfiguration(all ->
+            all.defaultProfileFile(SharedProfile.NONE.files())
+                .retryStrategy(retries)
+                .addExecutionInterceptor(new ResultCheck()));
   }
 }

@@ -75,10 +75,9 @@ final class AuthCommands {
         session.connect().call(RpcMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance());
     session.print(
         Report.of(response)
-            .simple(
-                to -> {
-                  to.line("Authentication Status: " + response.getEnabled());
-                  to.line("AuthRevision: " + Long.toUnsignedString(response.getAuthRevision()));
-                }));
+            .simple(to -> {
+              to.line("Authentication Status: " + response.getEnabled());
+              to.line("AuthRevision: " + Long.toUnsignedString(response.getAuthRevision()));
+            }));
   }
 }

@@ -110,26 +110,23 @@ final class EndpointCommands {
         new Report()
             .json(isHex -> healthJson(all))
             .simple(to -> all.forEach(health -> printText(session, health)))
-            .fields(
-                to ->
-                    all.forEach(
-                        health ->
-                            to.quoted("Endpoint", health.endpoint())
-                                .plain("Health", health.isHealthy())
-                                .plain("Took", health.took())
-                                .plain("Error", health.error())
-                                .end()))
+            .fields(to ->
+                all.forEach(health ->
+                    to.quoted("Endpoint", health.endpoint())
+                        .plain("Health", health.isHealthy())
+                        .plain("Took", health.took())
+                        .plain("Error", health.error())
+                        .end()))
             .table(
                 new Table(
                     List.of("endpoint", "health", "took", "error"),
                     all.stream()
-                        .map(
-                            health ->
-                                List.of(
-                                    health.endpoint(),
-                                    Boolean.toString(health.isHealthy()),
-                                    health.took(),
-                                    health.error()))
+                        .map(health ->
+                            List.of(
+                                health.endpoint(),
+                                Boolean.toString(health.isHealthy()),
+                                health.took(),
+                                health.error()))
                         .toList())));
     if (!all.stream().allMatch(Health::isHealthy)) {
       throw new CommandException(Exit.ERROR, "unhealthy cluster");
@@ -260,10 +257,9 @@ final class EndpointCommands {
     session.print(
         new Report()
             .json(isHex -> json("Status", answers))
-            .fields(
-                to ->
-                    answers.forEach(
-                        answer -> StatusText.print(answer.endpoint(), answer.response(), to)))
+            .fields(to ->
+                answers.forEach(
+                    answer -> StatusText.print(answer.endpoint(), answer.response(), to)))
             .table(
                 new Table(
                     StatusText.HEADERS,
@@ -301,12 +297,11 @@ final class EndpointCommands {
                 new Table(
                     List.of("endpoint", "hash", "hash_revision"),
                     answers.stream()
-                        .map(
-                            answer ->
-                                List.of(
-                                    answer.endpoint(),
-                                    Integer.toUnsignedString(answer.response().getHash()),
-                                    Long.toString(answer.response().getHashRevision())))
+                        .map(answer ->
+                            List.of(
+                                answer.endpoint(),
+                                Integer.toUnsignedString(answer.response().getHash()),
+                                Long.toString(answer.response().getHashRevision())))
                         .toList())));
     if (!failures.isEmpty()) {
       throw new CommandException(Exit.ERROR, failures.get(failures.size() - 1));

@@ -83,11 +83,10 @@ final class LeaseCommands {
                         .name("Error")
                         .string(response.getError()))
             .simple(to -> to.line("lease " + id + " granted with TTL(" + response.getTTL() + "s)"))
-            .fields(
-                to ->
-                    to.header(response.getHeader())
-                        .lease("ID", response.getID())
-                        .plain("TTL", response.getTTL())));
+            .fields(to ->
+                to.header(response.getHeader())
+                    .lease("ID", response.getID())
+                    .plain("TTL", response.getTTL())));
   }
 
   private static long ttl(List<String> arguments) {
@@ -126,14 +125,13 @@ final class LeaseCommands {
     session.print(
         report(response.getHeader(), json -> printJson(response, json))
             .simple(to -> to.line(text(response, withKeys)))
-            .fields(
-                to -> {
-                  to.header(response.getHeader())
-                      .lease("ID", response.getID())
-                      .plain("TTL", response.getTTL())
-                      .plain("GrantedTTL", response.getGrantedTTL());
-                  response.getKeysList().forEach(key -> to.quoted("Key", key));
-                }));
+            .fields(to -> {
+              to.header(response.getHeader())
+                  .lease("ID", response.getID())
+                  .plain("TTL", response.getTTL())
+                  .plain("GrantedTTL", response.getGrantedTTL());
+              response.getKeysList().forEach(key -> to.quoted("Key", key));
+            }));
   }
 
   private static void printJson(LeaseTimeToLiveResponse response, GoJson json) {
@@ -167,11 +165,10 @@ final class LeaseCommands {
 
   private static void list(Session session, List<String> arguments) {
     LeaseLeasesResponse response =
-        withBadConnection(
-            () ->
-                session
-                    .connect()
-                    .call(RpcMethods.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance()));
+        withBadConnection(() ->
+            session
+                .connect()
+                .call(RpcMethods.LEASE_LEASES, LeaseLeasesRequest.getDefaultInstance()));
     session.print(
         report(
                 response.getHeader(),
@@ -179,26 +176,20 @@ final class LeaseCommands {
                   json.name("leases").begin('[');
                   response
                       .getLeasesList()
-                      .forEach(
-                          lease ->
-                              json.begin('{')
-                                  .name("id")
-                                  .raw(Long.toString(lease.getID()))
-                                  .end('}'));
+                      .forEach(lease ->
+                          json.begin('{').name("id").raw(Long.toString(lease.getID())).end('}'));
                   json.end(']');
                 })
-            .simple(
-                to -> {
-                  to.line("found " + response.getLeasesCount() + " leases");
-                  response
-                      .getLeasesList()
-                      .forEach(lease -> to.line(GoNumbers.paddedHex(lease.getID())));
-                })
-            .fields(
-                to -> {
-                  to.header(response.getHeader());
-                  response.getLeasesList().forEach(lease -> to.lease("ID", lease.getID()));
-                }));
+            .simple(to -> {
+              to.line("found " + response.getLeasesCount() + " leases");
+              response
+                  .getLeasesList()
+                  .forEach(lease -> to.line(GoNumbers.paddedHex(lease.getID())));
+            })
+            .fields(to -> {
+              to.header(response.getHeader());
+              response.getLeasesList().forEach(lease -> to.lease("ID", lease.getID()));
+            }));
   }
 
   private static void keepAlive(Session session, List<String> arguments) {
@@ -209,10 +200,9 @@ final class LeaseCommands {
     LeaseKeeper keeper =
         new LeaseKeeper(connection.channel(), id, once, response -> print(session, response));
     boolean isAlive =
-        withBadConnection(
-            () ->
-                connection.await(
-                    keeper.start(), once ? session.connector().timeout() : Connection.FOREVER));
+        withBadConnection(() ->
+            connection.await(
+                keeper.start(), once ? session.connector().timeout() : Connection.FOREVER));
     if (once && !isAlive) {
       throw new CommandException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
     }
@@ -233,22 +223,20 @@ final class LeaseCommands {
                         .raw(Long.toString(response.getTTL())))
             .simple(
                 to -> to.line("lease " + id + " keepalived with TTL(" + response.getTTL() + ")"))
-            .fields(
-                to ->
-                    to.header(response.getHeader())
-                        .lease("ID", response.getID())
-                        .plain("TTL", response.getTTL())));
+            .fields(to ->
+                to.header(response.getHeader())
+                    .lease("ID", response.getID())
+                    .plain("TTL", response.getTTL())));
   }
 
   private static Report report(ResponseHeader header, Consumer<GoJson> more) {
     return new Report()
         .protobuf(header)
-        .json(
-            isHex -> {
-              GoJson json = new GoJson().begin('{').fields(header);
-              more.accept(json);
-              return json.end('}').toString();
-            });
+        .json(isHex -> {
+          GoJson json = new GoJson().begin('{').fields(header);
+          more.accept(json);
+          return json.end('}').toString();
+        });
   }
 
   private interface Request<T> {

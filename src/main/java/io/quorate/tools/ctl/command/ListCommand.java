@@ -102,13 +102,12 @@ final class ListCommand {
     do {
       request.setLimit(Math.min(left, PAGE_ROWS_MAX));
       ChildrenResponse page =
-          connection.inspect(
-              on ->
-                  page(
-                      request.getWithDeleted() ? connection.withUndo() : on,
-                      past,
-                      request.build(),
-                      flags));
+          connection.inspect(on ->
+              page(
+                  request.getWithDeleted() ? connection.withUndo() : on,
+                  past,
+                  request.build(),
+                  flags));
       if (isJson) {
         json.print(page.getHeader(), page.getChildrenList().stream().map(GoJson::of).toList());
       } else {

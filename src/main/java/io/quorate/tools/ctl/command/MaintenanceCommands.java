@@ -106,28 +106,24 @@ final class MaintenanceCommands {
   private static void print(Session session, AlarmResponse response) {
     session.print(
         Report.of(response)
-            .simple(
-                to ->
-                    response
-                        .getAlarmsList()
-                        .forEach(
-                            alarm ->
-                                to.line(
-                                    "memberID:"
-                                        + Long.toUnsignedString(alarm.getMemberID())
-                                        + " alarm:"
-                                        + alarm.getAlarm())))
-            .fields(
-                to -> {
-                  to.header(response.getHeader());
-                  response
-                      .getAlarmsList()
-                      .forEach(
-                          alarm ->
-                              to.id("MemberID", alarm.getMemberID())
-                                  .plain("AlarmType", alarm.getAlarm())
-                                  .end());
-                }));
+            .simple(to ->
+                response
+                    .getAlarmsList()
+                    .forEach(alarm ->
+                        to.line(
+                            "memberID:"
+                                + Long.toUnsignedString(alarm.getMemberID())
+                                + " alarm:"
+                                + alarm.getAlarm())))
+            .fields(to -> {
+              to.header(response.getHeader());
+              response
+                  .getAlarmsList()
+                  .forEach(alarm ->
+                      to.id("MemberID", alarm.getMemberID())
+                          .plain("AlarmType", alarm.getAlarm())
+                          .end());
+            }));
   }
 
   static Command defrag() {
@@ -261,12 +257,8 @@ final class MaintenanceCommands {
     String what = action.name().toLowerCase(Locale.ROOT);
     session.print(
         Report.of(response)
-            .simple(
-                to ->
-                    to.line(
-                        "Downgrade "
-                            + what
-                            + " success, cluster version "
-                            + response.getVersion())));
+            .simple(to ->
+                to.line(
+                    "Downgrade " + what + " success, cluster version " + response.getVersion())));
   }
 }

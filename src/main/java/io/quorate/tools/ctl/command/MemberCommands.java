@@ -101,15 +101,13 @@ final class MemberCommands {
     String how = added.getIsLearner() ? " added as learner to" : " added to";
     session.print(
         Report.of(response)
-            .json(
-                isHex ->
-                    MemberJson.of(
-                        response, response.getHeader(), added, response.getMembersList(), isHex))
-            .simple(
-                to -> {
-                  to.line(text(added.getID(), how, response.getHeader()));
-                  printVariables(name, session.flags().text("peer-urls"), response, to);
-                }));
+            .json(isHex ->
+                MemberJson.of(
+                    response, response.getHeader(), added, response.getMembersList(), isHex))
+            .simple(to -> {
+              to.line(text(added.getID(), how, response.getHeader()));
+              printVariables(name, session.flags().text("peer-urls"), response, to);
+            }));
   }
 
   private static void printVariables(
@@ -161,11 +159,10 @@ final class MemberCommands {
     session.print(
         Report.of(response)
             .json(isHex -> MemberJson.of(response, response.getHeader(), null, members, isHex))
-            .fields(
-                to -> {
-                  to.header(response.getHeader());
-                  members.forEach(member -> printFields(member, to));
-                })
+            .fields(to -> {
+              to.header(response.getHeader());
+              members.forEach(member -> printFields(member, to));
+            })
             .table(
                 new Table(
                     List.of("ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"),

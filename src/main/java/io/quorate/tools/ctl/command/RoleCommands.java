@@ -116,11 +116,10 @@ final class RoleCommands {
   static Report report(String role, AuthRoleGetResponse response) {
     return Report.of(response)
         .simple(to -> PermissionText.print(role, response.getPermList(), to))
-        .fields(
-            to -> {
-              to.header(response.getHeader());
-              response.getPermList().forEach(permission -> print(permission, to));
-            });
+        .fields(to -> {
+          to.header(response.getHeader());
+          response.getPermList().forEach(permission -> print(permission, to));
+        });
   }
 
   private static void print(Permission permission, Fields to) {

@@ -151,13 +151,12 @@ final class UserCommands {
     }
     session.print(
         Report.of(response)
-            .simple(
-                to -> {
-                  to.line("User: " + user);
-                  to.print("Roles:");
-                  response.getRolesList().forEach(role -> to.print(" " + role));
-                  to.line("");
-                }));
+            .simple(to -> {
+              to.line("User: " + user);
+              to.print("Roles:");
+              response.getRolesList().forEach(role -> to.print(" " + role));
+              to.line("");
+            }));
   }
 
   private static void list(Session session, List<String> arguments) {

@@ -217,17 +217,16 @@ final class WatchCommand {
         .protobuf(known)
         .json(isHex -> json(response))
         .simple(to -> response.getEventsList().forEach(event -> text.print(event, to)))
-        .fields(
-            to -> {
-              to.header(response.getHeader());
-              for (Event event : response.getEventsList()) {
-                to.plain("Type", event.getType());
-                if (event.hasPrevKv()) {
-                  to.keyValue("Prev", event.getPrevKv());
-                }
-                to.keyValue("", event.getKv());
-              }
-            });
+        .fields(to -> {
+          to.header(response.getHeader());
+          for (Event event : response.getEventsList()) {
+            to.plain("Type", event.getType());
+            if (event.hasPrevKv()) {
+              to.keyValue("Prev", event.getPrevKv());
+            }
+            to.keyValue("", event.getKv());
+          }
+        });
   }
 
   /** The fields of the response in etcd's client, whose names differ from those on the wire. */

@@ -55,16 +55,15 @@ final class WatchFeed extends GrpcStream.Receiver<WatchRequest, WatchResponse> {
 
   /** Asks how far the watch has come. */
   void requestProgress() {
-    channel.execute(
-        () -> {
-          GrpcStream<WatchRequest, WatchResponse> open = stream;
-          if (open != null) {
-            open.send(
-                WatchRequest.newBuilder()
-                    .setProgressRequest(WatchProgressRequest.getDefaultInstance())
-                    .build());
-          }
-        });
+    channel.execute(() -> {
+      GrpcStream<WatchRequest, WatchResponse> open = stream;
+      if (open != null) {
+        open.send(
+            WatchRequest.newBuilder()
+                .setProgressRequest(WatchProgressRequest.getDefaultInstance())
+                .build());
+      }
+    });
   }
 
   private void requestNext() {

@@ -104,11 +104,10 @@ final class Workload {
         connection
             .channel()
             .call(RpcMethods.PUT, request, response -> response)
-            .whenComplete(
-                (response, failure) -> {
-                  record((System.nanoTime() - sentNanos) / NANOS, failure);
-                  idle.release();
-                });
+            .whenComplete((response, failure) -> {
+              record((System.nanoTime() - sentNanos) / NANOS, failure);
+              idle.release();
+            });
   }
 
   private synchronized void record(double seconds, @Nullable Throwable e) {

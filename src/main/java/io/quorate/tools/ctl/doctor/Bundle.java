@@ -65,12 +65,11 @@ final class Bundle {
       add(files, folder + "last-", probe.last());
       probe
           .pages()
-          .forEach(
-              (path, page) -> {
-                boolean isFleet = path.equals(Probe.FLEET);
-                files.put(
-                    folder + (isFleet ? "fleet.json" : "flags.txt"), isFleet ? page : flags(page));
-              });
+          .forEach((path, page) -> {
+            boolean isFleet = path.equals(Probe.FLEET);
+            files.put(
+                folder + (isFleet ? "fleet.json" : "flags.txt"), isFleet ? page : flags(page));
+          });
     }
     files.replaceAll((name, content) -> URL.matcher(content).replaceAll("://$1"));
     return files;

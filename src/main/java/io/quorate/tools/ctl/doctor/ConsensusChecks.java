@@ -198,11 +198,10 @@ record ConsensusChecks(Facts facts, Roster roster, Findings findings) {
         .flatMap(list -> list.getMembersList().stream())
         .filter(peer -> Long.toHexString(peer.getID()).equals(id))
         .findFirst()
-        .map(
-            peer ->
-                (peer.getName().isEmpty() ? id : peer.getName())
-                    + " at "
-                    + String.join(",", peer.getPeerURLsList()))
+        .map(peer ->
+            (peer.getName().isEmpty() ? id : peer.getName())
+                + " at "
+                + String.join(",", peer.getPeerURLsList()))
         .orElse(id);
   }
 

@@ -62,24 +62,21 @@ record DoctorText(Roster roster, Findings findings, Optional<Coverage> coverage)
         .max(
             Comparator.<Reading>comparingDouble(it -> it.value(REACH))
                 .thenComparingDouble(it -> it.value(RETENTION)))
-        .map(
-            best -> {
-              String reach =
-                  best.value("etcd_debugging_mvcc_compact_revision") > 0
-                      ? "to the last compaction"
-                      : "to the first revision";
-              int gaps =
-                  coverage
-                      .map(Coverage::getGapsCount)
-                      .orElse((int) best.value("quorate_undo_gaps"));
-              return "Undo reaches back %s%s; %s."
-                  .formatted(
-                      best.value(REACH) > 0 ? span(best.value(REACH)) : reach,
-                      gaps > 0 ? ", with gaps" : "",
-                      best.value(RETENTION) > 0
-                          ? "compacted revisions are kept for " + span(best.value(RETENTION))
-                          : "the undo history is off");
-            });
+        .map(best -> {
+          String reach =
+              best.value("etcd_debugging_mvcc_compact_revision") > 0
+                  ? "to the last compaction"
+                  : "to the first revision";
+          int gaps =
+              coverage.map(Coverage::getGapsCount).orElse((int) best.value("quorate_undo_gaps"));
+          return "Undo reaches back %s%s; %s."
+              .formatted(
+                  best.value(REACH) > 0 ? span(best.value(REACH)) : reach,
+                  gaps > 0 ? ", with gaps" : "",
+                  best.value(RETENTION) > 0
+                      ? "compacted revisions are kept for " + span(best.value(RETENTION))
+                      : "the undo history is off");
+        });
   }
 
   private void printMembers(Output to) {
@@ -161,16 +158,9 @@ record DoctorText(Roster roster, Findings findings, Optional<Coverage> coverage)
     json.end(']').name("not_checked").begin('[');
     findings
         .unchecked()
-        .forEach(
-            (why, all) ->
-                all.forEach(
-                    what ->
-                        json.begin('{')
-                            .name("what")
-                            .string(what)
-                            .name("why")
-                            .string(why)
-                            .end('}')));
+        .forEach((why, all) ->
+            all.forEach(what ->
+                json.begin('{').name("what").string(what).name("why").string(why).end('}')));
     return json.end(']').end('}').toString();
   }
 

@@ -161,23 +161,20 @@ final class FactCollector implements AutoCloseable {
     CompletableFuture<Reading> first = reading(endpoint, channel, Optional.empty());
     // A mere learner and a member without a status have no list; the call would only be retried.
     var unused =
-        first.thenAccept(
-            reading -> {
-              if (reading.status().value().isEmpty()
-                  || (reading.isLearner() && !reading.isReplica())) {
-                members.complete(new Missing<>("it has no member list"));
-              }
-            });
+        first.thenAccept(reading -> {
+          if (reading.status().value().isEmpty() || (reading.isLearner() && !reading.isReplica())) {
+            members.complete(new Missing<>("it has no member list"));
+          }
+        });
     var certificates = answer(inThread(() -> certificates(endpoint)), this::reason);
     lines.put(endpoint, new Line(endpoint, channel, first, members, certificates));
   }
 
   private List<Certificate> certificates(Endpoint endpoint) throws IOException {
     return MemberPage.certificates(target.tls(), endpoint).stream()
-        .map(
-            shown ->
-                new Certificate(
-                    shown.getSubjectX500Principal().getName(), shown.getNotAfter().toInstant()))
+        .map(shown ->
+            new Certificate(
+                shown.getSubjectX500Principal().getName(), shown.getNotAfter().toInstant()))
         .toList();
   }
 
@@ -237,13 +234,11 @@ final class FactCollector implements AutoCloseable {
     List<CompletableFuture<?>> all = new ArrayList<>(asked.values());
     all.addAll(List.of(last, read));
     return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              Map<String, String> pages = new LinkedHashMap<>();
-              asked.forEach((path, page) -> page.join().value().ifPresent(t -> pages.put(path, t)));
-              return new Probe(
-                  line.endpoint(), first, last.join(), read.join(), certificates, pages);
-            });
+        .thenApply(done -> {
+          Map<String, String> pages = new LinkedHashMap<>();
+          asked.forEach((path, page) -> page.join().value().ifPresent(t -> pages.put(path, t)));
+          return new Probe(line.endpoint(), first, last.join(), read.join(), certificates, pages);
+        });
   }
 
   /** A member checks the permission only after the leader has confirmed the read. */
@@ -264,10 +259,8 @@ final class FactCollector implements AutoCloseable {
     return responding.stream()
         .filter(line -> serves(line.first().join()))
         .findFirst()
-        .map(
-            line ->
-                exists(line, COMPACTIONS)
-                    .thenCombine(exists(line, API_SERVERS), Boolean::logicalOr))
+        .map(line ->
+            exists(line, COMPACTIONS).thenCombine(exists(line, API_SERVERS), Boolean::logicalOr))
         .orElse(CompletableFuture.completedFuture(false));
   }
 
@@ -290,11 +283,10 @@ final class FactCollector implements AutoCloseable {
     }
     return call(
             asked.get().channel(), RpcMethods.AUTH_STATUS, AuthStatusRequest.getDefaultInstance())
-        .thenApply(
-            status ->
-                status instanceof Missing<?>
-                    ? new Missing<>(status.reason())
-                    : new Known<>(status.value().map(known -> known.getEnabled()).orElse(true)));
+        .thenApply(status ->
+            status instanceof Missing<?>
+                ? new Missing<>(status.reason())
+                : new Known<>(status.value().map(known -> known.getEnabled()).orElse(true)));
   }
 
   private <Q extends MessageLite, A extends MessageLite> CompletableFuture<Observation<A>> call(
@@ -333,16 +325,15 @@ final class FactCollector implements AutoCloseable {
     var unused =
         question
             .orTimeout(timeout().toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete(
-                (value, thrown) -> {
-                  Throwable failure = thrown == null ? null : Failures.unwrap(thrown);
-                  if (failure == null) {
-                    answer.complete(new Known<>(value));
-                  } else {
-                    String why = reason.apply(failure);
-                    answer.complete(isDenial(failure) ? new Denied<>(why) : new Missing<>(why));
-                  }
-                });
+            .whenComplete((value, thrown) -> {
+              Throwable failure = thrown == null ? null : Failures.unwrap(thrown);
+              if (failure == null) {
+                answer.complete(new Known<>(value));
+              } else {
+                String why = reason.apply(failure);
+                answer.complete(isDenial(failure) ? new Denied<>(why) : new Missing<>(why));
+              }
+            });
     return answer;
   }
 

@@ -198,9 +198,8 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
           .ifPresent(own -> names.computeIfAbsent(own, s -> new ArrayList<>()).add(member.name()));
     }
     if (names.size() > 1) {
-      names.forEach(
-          (own, who) ->
-              findings.add(fault, isProblem, String.join(", ", who) + ": " + own, remedy));
+      names.forEach((own, who) ->
+          findings.add(fault, isProblem, String.join(", ", who) + ": " + own, remedy));
     }
   }
 

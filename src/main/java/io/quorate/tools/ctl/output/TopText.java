@@ -24,12 +24,11 @@ public record TopText(Map<String, TopResponse> members, int limit, Cells cells, 
   /** Prints all tables that have rows. */
   public void print() {
     Columns table = table("MEMBER");
-    members.forEach(
-        (endpoint, top) ->
-            add(
-                table,
-                LoadSum.of(List.of(top), TopResponse::getMethods, limit).total(),
-                text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
+    members.forEach((endpoint, top) ->
+        add(
+            table,
+            LoadSum.of(List.of(top), TopResponse::getMethods, limit).total(),
+            text(endpoint) + " (last " + Cells.millis(top.getWindowMillis()) + ")"));
     table.print();
     printSum("PREFIX", TopResponse::getPrefixes, this::prefix);
     printSum("USER", TopResponse::getUsers, Cells::name);

@@ -117,9 +117,8 @@ public final class Connector {
       try {
         return Optional.of(Endpoint.parse(url))
             .filter(found -> found.isTls() || !wantsTls())
-            .filter(
-                found ->
-                    !found.isUnix() && !settings.endpoints().stream().allMatch(Endpoint::isUnix));
+            .filter(found ->
+                !found.isUnix() && !settings.endpoints().stream().allMatch(Endpoint::isUnix));
       } catch (IllegalArgumentException e) {
         return Optional.empty();
       }

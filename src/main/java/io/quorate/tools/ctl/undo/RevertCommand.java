@@ -191,11 +191,10 @@ public final class RevertCommand {
     latest.notes().forEach(output::note);
     latest.candidates().stream()
         .skip(1)
-        .forEach(
-            other ->
-                output.note(
-                    "Another deletion fits: %s\n  %s"
-                        .formatted(other.description(), text.revert(other.id()))));
+        .forEach(other ->
+            output.note(
+                "Another deletion fits: %s\n  %s"
+                    .formatted(other.description(), text.revert(other.id()))));
     needsPreview = latest.needsPreview();
     Selection selection = latest.selection();
     revert(

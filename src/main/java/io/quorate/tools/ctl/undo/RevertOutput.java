@@ -253,9 +253,8 @@ final class RevertOutput {
   private void count(Tally tally) {
     tally
         .counts()
-        .forEach(
-            (kind, count) ->
-                out.line("%9d  %-9s  %s".formatted(count, kind.action(), kind.reason())));
+        .forEach((kind, count) ->
+            out.line("%9d  %-9s  %s".formatted(count, kind.action(), kind.reason())));
   }
 
   private static GoJson counts(String name, Tally tally) {

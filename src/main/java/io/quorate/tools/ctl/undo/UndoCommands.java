@@ -54,21 +54,20 @@ public final class UndoCommands {
     Flags flags = session.flags();
     Connection connection = session.connect();
     Deletions.Listing listed =
-        connection.inspectPast(
-            on -> {
-              ClusterTimeline cluster = new ClusterTimeline(connection.client(), () -> on);
-              Deletions.Span span = DeletionList.span(flags, on);
-              Deletions history =
-                  Deletions.read(cluster, Scope.of(keys), cluster.present(keys), span.until());
-              Deletions.Listing found =
-                  history.list(span, flags.text("namespace"), flags.text("kind"), limit);
-              DeletionList.print(
-                  session,
-                  found.deletions(),
-                  CommandText.under(flags, history.prefix()),
-                  history::isUndone);
-              return found;
-            });
+        connection.inspectPast(on -> {
+          ClusterTimeline cluster = new ClusterTimeline(connection.client(), () -> on);
+          Deletions.Span span = DeletionList.span(flags, on);
+          Deletions history =
+              Deletions.read(cluster, Scope.of(keys), cluster.present(keys), span.until());
+          Deletions.Listing found =
+              history.list(span, flags.text("namespace"), flags.text("kind"), limit);
+          DeletionList.print(
+              session,
+              found.deletions(),
+              CommandText.under(flags, history.prefix()),
+              history::isUndone);
+          return found;
+        });
     session
         .err()
         .line(

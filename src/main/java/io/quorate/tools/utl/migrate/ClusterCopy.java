@@ -137,10 +137,9 @@ final class ClusterCopy implements AutoCloseable {
   Optional<String> alarm() {
     return result(to.maintenance().alarms()).stream()
         .findFirst()
-        .map(
-            alarm ->
-                "the copy has the alarm %s: remove its cause, and run \"etcdctl alarm disarm\""
-                    .formatted(alarm.type()));
+        .map(alarm ->
+            "the copy has the alarm %s: remove its cause, and run \"etcdctl alarm disarm\""
+                .formatted(alarm.type()));
   }
 
   /** Checks that the copy is still at {@code copied}, the last revision that was applied here. */
@@ -307,13 +306,8 @@ final class ClusterCopy implements AutoCloseable {
     List<Change> changes = changes(to, revision);
     List<Long> ended =
         changes.stream()
-            .map(
-                change ->
-                    change
-                        .previous()
-                        .filter(kv -> change.isDelete())
-                        .map(KeyValue::lease)
-                        .orElse(0L))
+            .map(change ->
+                change.previous().filter(kv -> change.isDelete()).map(KeyValue::lease).orElse(0L))
             .distinct()
             .toList();
     if (ended.size() != 1 || ended.get(0) == 0 || changes.equals(changes(from, revision))) {

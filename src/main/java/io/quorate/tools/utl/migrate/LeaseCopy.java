@@ -72,10 +72,9 @@ final class LeaseCopy {
     Map<Long, Duration> now = granted(to, Calls.result(to.list()));
     return differing(source, now).stream()
         .findFirst()
-        .map(
-            id ->
-                "lease %016x %s in the source and %s in the copy"
-                    .formatted(id, shown(source, id), shown(now, id)));
+        .map(id ->
+            "lease %016x %s in the source and %s in the copy"
+                .formatted(id, shown(source, id), shown(now, id)));
   }
 
   /** Revokes the leases that have ended in the source, so that they do not pile up. */
@@ -151,17 +150,16 @@ final class LeaseCopy {
   /** The result of {@code call}; empty if it is refused with {@code expected}. */
   private static <T> CompletionStage<Optional<T>> unless(
       EtcdError expected, CompletionStage<T> call) {
-    return call.handle(
-        (result, failure) -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-          if (cause == null) {
-            return Optional.of(result);
-          }
-          if (cause instanceof ClientException.Refused refused
-              && refused.error().equals(Optional.of(expected))) {
-            return Optional.empty();
-          }
-          throw new CompletionException(cause);
-        });
+    return call.handle((result, failure) -> {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      if (cause == null) {
+        return Optional.of(result);
+      }
+      if (cause instanceof ClientException.Refused refused
+          && refused.error().equals(Optional.of(expected))) {
+        return Optional.empty();
+      }
+      throw new CompletionException(cause);
+    });
   }
 }

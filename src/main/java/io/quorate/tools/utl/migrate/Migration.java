@@ -428,10 +428,8 @@ final class Migration implements AutoCloseable {
     Optional<String> ofAccounts =
         Accounts.of(from.auth())
             .differenceOf(Accounts.of(to.auth()))
-            .map(
-                what ->
-                    what
-                        + ": make the same changes in the copy, or start over with a new snapshot");
+            .map(what ->
+                what + ": make the same changes in the copy, or start over with a new snapshot");
     copy.checkAt(copied);
     long behind = behind();
     // A lease that has ended in the source stays until the deletion of its keys is copied.

@@ -37,11 +37,10 @@ class QuorumTest {
       }
       case "tally" ->
           quorum
-              .tally(
-                  id ->
-                      c.numbers("granted").contains(id)
-                          ? Ballot.GRANTED
-                          : c.numbers("refused").contains(id) ? Ballot.REFUSED : Ballot.MISSING)
+              .tally(id ->
+                  c.numbers("granted").contains(id)
+                      ? Ballot.GRANTED
+                      : c.numbers("refused").contains(id) ? Ballot.REFUSED : Ballot.MISSING)
               .toString();
       case "only" -> quorum.isOnly(Long.parseLong(c.at(0))) ? "alone" : "not alone";
       default -> throw Check.unreachable(c.name());

@@ -136,16 +136,14 @@ class GrpcServiceTest {
     public Source<HealthCheckResponse, NotUsed> watch(HealthCheckRequest request) {
       OPEN_STREAMS.incrementAndGet();
       return Source.repeat(HealthCheckResponse.getDefaultInstance())
-          .map(
-              response -> {
-                PRODUCED.incrementAndGet();
-                return response;
-              })
-          .watchTermination(
-              (unused, stopped) -> {
-                stopped.whenComplete((done, failure) -> OPEN_STREAMS.decrementAndGet());
-                return unused;
-              });
+          .map(response -> {
+            PRODUCED.incrementAndGet();
+            return response;
+          })
+          .watchTermination((unused, stopped) -> {
+            stopped.whenComplete((done, failure) -> OPEN_STREAMS.decrementAndGet());
+            return unused;
+          });
     }
 
     @Override
@@ -333,12 +331,11 @@ class GrpcServiceTest {
     TestCall stream = TestCall.stream(server.channelOfWindow(1024), WATCH).send(new byte[0]).end();
     AtomicInteger last = new AtomicInteger();
     await()
-        .until(
-            () -> {
-              grant(7).only();
-              int now = PRODUCED.get();
-              return now > first + 300 && last.getAndSet(now) == now;
-            });
+        .until(() -> {
+          grant(7).only();
+          int now = PRODUCED.get();
+          return now > first + 300 && last.getAndSet(now) == now;
+        });
     assertThat(last.get() - first).isLessThan(5_000);
     stream.cancel();
   }

@@ -35,12 +35,11 @@ public final class EtcdFiles {
       throws IOException {
     ByteWriter pages = new ByteWriter(4096);
     BoltWriter out =
-        new BoltWriter(
-            (bytes, content) -> {
-              int end = pages.size() + bytes;
-              content.forEach(pages::putRaw);
-              pages.putRaw(Bytes.wrap(new byte[end - pages.size()]));
-            });
+        new BoltWriter((bytes, content) -> {
+          int end = pages.size() + bytes;
+          content.forEach(pages::putRaw);
+          pages.putRaw(Bytes.wrap(new byte[end - pages.size()]));
+        });
     for (var bucket : buckets.entrySet()) {
       out.begin(bucket.getKey());
       for (Map.Entry<Bytes, Bytes> row : bucket.getValue().entrySet()) {

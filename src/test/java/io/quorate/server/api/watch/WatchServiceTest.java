@@ -282,11 +282,10 @@ class WatchServiceTest {
     assertThat(out.paused).isTrue();
     assertThat(out.queuedBytes()).isLessThan(64 << 10);
     await()
-        .until(
-            () -> {
-              out.read(true);
-              return stats().slow() == 0;
-            });
+        .until(() -> {
+          out.read(true);
+          return stats().slow() == 0;
+        });
     List<Long> seen = new ArrayList<>();
     for (WatchResponse response : responses()) {
       response.getEventsList().forEach(event -> seen.add(event.getKv().getModRevision()));

@@ -109,11 +109,10 @@ final class ApiServer implements AutoCloseable {
     passed(helm.run("kubectl", "create", "-f", file.toString()));
     Awaitility.await("definitions")
         .atMost(Helm.WITHIN)
-        .until(
-            () ->
-                helm.run("kubectl", "get", "issuers,certificates,servicemonitors,prometheusrules")
-                        .exit()
-                    == 0);
+        .until(() ->
+            helm.run("kubectl", "get", "issuers,certificates,servicemonitors,prometheusrules")
+                    .exit()
+                == 0);
   }
 
   /** A CustomResourceDefinition of the version v1. */

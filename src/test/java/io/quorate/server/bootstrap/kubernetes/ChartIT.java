@@ -95,14 +95,12 @@ class ChartIT {
     CompletableFuture<Result> helm = CompletableFuture.supplyAsync(() -> run("helm", words));
     Awaitility.await("helm")
         .atMost(Helm.WITHIN)
-        .until(
-            () -> {
-              passed(run("kubectl", "get", "jobs", "-o", "name"))
-                  .lines()
-                  .forEach(
-                      job -> run("kubectl", "patch", job, "--subresource=status", "-p", COMPLETE));
-              return helm.isDone();
-            });
+        .until(() -> {
+          passed(run("kubectl", "get", "jobs", "-o", "name"))
+              .lines()
+              .forEach(job -> run("kubectl", "patch", job, "--subresource=status", "-p", COMPLETE));
+          return helm.isDone();
+        });
     assertThat(helm.join().output()).doesNotContain("would violate", "unknown field");
     return helm.join();
   }
@@ -489,13 +487,12 @@ class ChartIT {
     List<Node> sets = get("statefulsets");
     assertThat(sets).map(Node::name).containsExactly("shop-etcd", "shop-lock-store");
     assertThat(sets)
-        .allSatisfy(
-            set ->
-                assertThat(set.text())
-                    .contains(
-                        "image=registry.example/quorate:",
-                        "[{name=one}, {name=two}]",
-                        "storageClassName=fast"));
+        .allSatisfy(set ->
+            assertThat(set.text())
+                .contains(
+                    "image=registry.example/quorate:",
+                    "[{name=one}, {name=two}]",
+                    "storageClassName=fast"));
     assertThat(get("prometheusrules").get(0).text()).contains("QuorateNoLeader");
     assertThat(get("configmaps").get(0).text()).contains("etcd_server_has_leader");
     assertThat(failed(helm("upgrade", "shop", parent.toString(), "--set=etcd.nameOverride=kv")))

@@ -73,9 +73,8 @@ class ChartRenderingIT {
   /** The values by their paths. */
   private static Map<String, String> leaves(List<Node> objects) {
     Map<String, String> leaves = new TreeMap<>();
-    objects.forEach(
-        each ->
-            addLeaves(new Node(each.at("kind").text() + "/" + each.name(), each.value()), leaves));
+    objects.forEach(each ->
+        addLeaves(new Node(each.at("kind").text() + "/" + each.name(), each.value()), leaves));
     leaves.keySet().removeIf(path -> path.matches(ONLY_FOR_HELM));
     return leaves;
   }
@@ -107,11 +106,10 @@ class ChartRenderingIT {
       String selector = name.equals("quorate") ? "job=\"" + job : "cronjob=\"store-backup";
       assertThat(group.items("rules"))
           .hasSameSizeAs(source.item("name", name).items("rules"))
-          .allSatisfy(
-              rule ->
-                  assertThat(rule.at("expr").text())
-                      .contains(selector + "\", namespace=\"quorate-ns\"")
-                      .doesNotContain("job=~", "\"quorate-backup\""));
+          .allSatisfy(rule ->
+              assertThat(rule.at("expr").text())
+                  .contains(selector + "\", namespace=\"quorate-ns\"")
+                  .doesNotContain("job=~", "\"quorate-backup\""));
     }
     String json = Node.only(chart, "ConfigMap").at("data", "quorate-ns.store.json").text();
     Node dashboard = Node.documents("dashboard", json).get(0);
@@ -206,11 +204,10 @@ class ChartRenderingIT {
           .as(values)
           .contains("--quota-backend-bytes=4294967296");
       assertThat(Node.all(objects, "CronJob"))
-          .allSatisfy(
-              job ->
-                  assertThat(job.text())
-                      .containsPattern("Seconds=(3600|10800)")
-                      .contains("memory=1Gi"));
+          .allSatisfy(job ->
+              assertThat(job.text())
+                  .containsPattern("Seconds=(3600|10800)")
+                  .contains("memory=1Gi"));
     }
   }
 
@@ -372,13 +369,12 @@ class ChartRenderingIT {
   void certManagerKeepsTheKeysOfCasAndLabelsItsSecrets() {
     assertThat(Node.all(helm.template("--set=tls.mode=certManager"), "Certificate"))
         .hasSize(5)
-        .allSatisfy(
-            each -> {
-              assertThat(each.at("spec", "secretTemplate", "labels").text())
-                  .isEqualTo("{app.kubernetes.io/name=quorate}");
-              assertThat(each.at("spec", "privateKey", "rotationPolicy").text())
-                  .isEqualTo(each.name().endsWith("-ca") ? "Never" : "Always");
-            });
+        .allSatisfy(each -> {
+          assertThat(each.at("spec", "secretTemplate", "labels").text())
+              .isEqualTo("{app.kubernetes.io/name=quorate}");
+          assertThat(each.at("spec", "privateKey", "rotationPolicy").text())
+              .isEqualTo(each.name().endsWith("-ca") ? "Never" : "Always");
+        });
   }
 
   private Node pod(String... flags) {

@@ -65,12 +65,11 @@ class ComposeIT {
         Awaitility.await("all members at " + address)
             .atMost(Helm.WITHIN)
             .ignoreExceptions()
-            .untilAsserted(
-                () ->
-                    assertThat(client.cluster().members().toCompletableFuture().join())
-                        .flatMap(Cluster.Member::clientUrls)
-                        .map(String::valueOf)
-                        .containsExactlyInAnyOrderElementsOf(published));
+            .untilAsserted(() ->
+                assertThat(client.cluster().members().toCompletableFuture().join())
+                    .flatMap(Cluster.Member::clientUrls)
+                    .map(String::valueOf)
+                    .containsExactlyInAnyOrderElementsOf(published));
       }
     }
     services

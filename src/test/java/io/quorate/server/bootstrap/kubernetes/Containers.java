@@ -73,9 +73,8 @@ record Containers(Path folder, Path hosts) {
         secret
             .at("data")
             .entries()
-            .forEach(
-                (key, value) ->
-                    data.put(key, new String(Base64.getDecoder().decode(value.text()), UTF_8)));
+            .forEach((key, value) ->
+                data.put(key, new String(Base64.getDecoder().decode(value.text()), UTF_8)));
         putSecret(secret.name(), data);
       }
     }
@@ -171,12 +170,11 @@ record Containers(Path folder, Path hosts) {
   private static String expanded(String text, Map<String, String> variables) {
     return REFERENCE
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    found.group(1) == null
-                        ? "$"
-                        : variables.getOrDefault(found.group(1), found.group())));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                found.group(1) == null
+                    ? "$"
+                    : variables.getOrDefault(found.group(1), found.group())));
   }
 
   private List<String> line(

@@ -78,12 +78,11 @@ class KubernetesManifestsTest {
   private static String replaced(String text, Map<String, String> variables) {
     return REFERENCE
         .matcher(text)
-        .replaceAll(
-            reference -> {
-              String name = reference.group(1);
-              return Matcher.quoteReplacement(
-                  present(variables.get(name), "variable " + name + " of " + text));
-            });
+        .replaceAll(reference -> {
+          String name = reference.group(1);
+          return Matcher.quoteReplacement(
+              present(variables.get(name), "variable " + name + " of " + text));
+        });
   }
 
   private String flag(String name) {
@@ -200,10 +199,9 @@ class KubernetesManifestsTest {
     assertThat(flag("listen-metrics-urls")).startsWith("http://");
     Map<String, String> probes =
         Map.of("startupProbe", "/livez", "livenessProbe", "/livez", "readinessProbe", "/readyz");
-    probes.forEach(
-        (probe, path) ->
-            assertThat(container.at(probe, "httpGet").value())
-                .isEqualTo(Map.of("path", path, "port", "metrics")));
+    probes.forEach((probe, path) ->
+        assertThat(container.at(probe, "httpGet").value())
+            .isEqualTo(Map.of("path", path, "port", "metrics")));
   }
 
   @Test
@@ -214,13 +212,12 @@ class KubernetesManifestsTest {
     assertThat(mounts).containsEntry("/tmp", "emptyDir");
     assertThat(mounts).containsEntry(container.at("workingDir").text(), "claim");
     assertThat(flag("data-dir")).startsWith(container.at("workingDir").text() + "/");
-    flags.forEach(
-        (name, value) -> {
-          if (value.startsWith("/") && !name.equals("data-dir")) {
-            assertThat(mounts).containsEntry(value.replaceFirst("/[^/]*$", ""), "secret");
-            assertThat(value).matches(".*/(tls\\.crt|tls\\.key|ca\\.crt)");
-          }
-        });
+    flags.forEach((name, value) -> {
+      if (value.startsWith("/") && !name.equals("data-dir")) {
+        assertThat(mounts).containsEntry(value.replaceFirst("/[^/]*$", ""), "secret");
+        assertThat(value).matches(".*/(tls\\.crt|tls\\.key|ca\\.crt)");
+      }
+    });
   }
 
   @Test

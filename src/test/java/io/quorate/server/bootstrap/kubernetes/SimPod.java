@@ -168,16 +168,15 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
 
   private CompletionStage<PodOrdinals> ordinals() {
     return set.ordinals()
-        .thenApply(
-            wanted -> {
-              replicasRead = wanted.replicas();
-              witnesses =
-                  set.running()
-                      .filter(pod -> ordinal == 0 || wanted.contains(pod.ordinal))
-                      .filter(pod -> pod.volume.known.hasStartedMember())
-                      .toList();
-              return wanted;
-            });
+        .thenApply(wanted -> {
+          replicasRead = wanted.replicas();
+          witnesses =
+              set.running()
+                  .filter(pod -> ordinal == 0 || wanted.contains(pod.ordinal))
+                  .filter(pod -> pod.volume.known.hasStartedMember())
+                  .toList();
+          return wanted;
+        });
   }
 
   private void run() {
@@ -422,9 +421,8 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
         learner != null && hasQuorum() && state.isLeader() && state.members().contains(learner);
     return changes
         .replace(request, forwarded)
-        .whenComplete(
-            (members, refusal) ->
-                set.check(!repeats || refusal == null, "%s refuses to repeat a replacement", this));
+        .whenComplete((members, refusal) ->
+            set.check(!repeats || refusal == null, "%s refuses to repeat a replacement", this));
   }
 
   private CompletionStage<?> transferLeadership() {
@@ -442,9 +440,8 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
   public Duration connectedFor(long member) {
     return set.running()
         .filter(pod -> pod != this && pod.volume.member == member && reaches(pod))
-        .map(
-            pod ->
-                Duration.ofNanos(1 + nanoTime() - Math.max(responsiveSince, pod.responsiveSince)))
+        .map(pod ->
+            Duration.ofNanos(1 + nanoTime() - Math.max(responsiveSince, pod.responsiveSince)))
         .findFirst()
         .orElse(Duration.ZERO);
   }

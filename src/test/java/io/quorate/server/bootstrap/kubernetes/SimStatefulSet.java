@@ -271,12 +271,11 @@ final class SimStatefulSet implements AutoCloseable {
       pods[to]
           .answer(kind, request, false)
           .handle(PeerRequest::wrap)
-          .thenAccept(
-              bytes ->
-                  carry(
-                      isFlaky()
-                          ? () -> fail(response, Reason.BROKEN)
-                          : () -> response.complete(bytes)));
+          .thenAccept(bytes ->
+              carry(
+                  isFlaky()
+                      ? () -> fail(response, Reason.BROKEN)
+                      : () -> response.complete(bytes)));
     }
   }
 

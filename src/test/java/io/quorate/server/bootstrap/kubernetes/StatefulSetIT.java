@@ -114,22 +114,21 @@ class StatefulSetIT {
     assertThat(hook.toFile().setExecutable(true)).isTrue();
     Path out = folder.resolve("run");
     CompletableFuture<Integer> run =
-        CompletableFuture.supplyAsync(
-            () ->
-                ChaosMain.execute(
-                    "run",
-                    "--seed=7",
-                    "--time=1s",
-                    "--rounds=1",
-                    "--faults=restart,lost-disk,members",
-                    "--hook=" + hook,
-                    "--out=" + out,
-                    "--endpoints="
-                        + String.join(
-                            ",",
-                            List.of(0, 1, 2).stream()
-                                .map(i -> "http://" + StatefulSetSimulator.endpoint(i))
-                                .toList())));
+        CompletableFuture.supplyAsync(() ->
+            ChaosMain.execute(
+                "run",
+                "--seed=7",
+                "--time=1s",
+                "--rounds=1",
+                "--faults=restart,lost-disk,members",
+                "--hook=" + hook,
+                "--out=" + out,
+                "--endpoints="
+                    + String.join(
+                        ",",
+                        List.of(0, 1, 2).stream()
+                            .map(i -> "http://" + StatefulSetSimulator.endpoint(i))
+                            .toList())));
     Path command = folder.resolve("command");
     while (!run.isDone()) {
       Awaitility.await("a command of the hook")
@@ -395,11 +394,10 @@ class StatefulSetIT {
   private void awaitHealthy(Node test, int members) {
     Awaitility.await("helm test")
         .atMost(WITHIN)
-        .untilAsserted(
-            () ->
-                assertThat(passed(set.containers().run(test)).lines())
-                    .filteredOn(line -> line.contains("is healthy"))
-                    .hasSize(members));
+        .untilAsserted(() ->
+            assertThat(passed(set.containers().run(test)).lines())
+                .filteredOn(line -> line.contains("is healthy"))
+                .hasSize(members));
   }
 
   /** Waits, since a member publishes its name a moment after it became a voter. */

@@ -373,11 +373,10 @@ class AuditLogTest {
       await().until(() -> text().contains("cancelled"));
       String late = "success " + put("a") + " failure " + put("b");
       await()
-          .until(
-              () -> {
-                client.within(Duration.ofMillis(200)).call("Txn", late);
-                return text().contains("/Txn");
-              });
+          .until(() -> {
+            client.within(Duration.ofMillis(200)).call("Txn", late);
+            return text().contains("/Txn");
+          });
       client.start("DeleteRange", "key: 'stopped'");
       client.call("Status", "");
       Stages.get(member.member().stop());

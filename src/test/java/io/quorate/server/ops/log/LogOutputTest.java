@@ -76,10 +76,9 @@ class LogOutputTest {
     }
     blocked.released.complete(null);
     await()
-        .until(
-            () ->
-                blocked.text().contains("log lines were dropped")
-                    && blocked.text().contains("\"count\":" + lost));
+        .until(() ->
+            blocked.text().contains("log lines were dropped")
+                && blocked.text().contains("\"count\":" + lost));
     writer.stop();
   }
 

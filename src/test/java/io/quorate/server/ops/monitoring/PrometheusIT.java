@@ -148,14 +148,13 @@ class PrometheusIT {
     assertThat(queries).isNotEmpty();
     await()
         .pollInterval(POLL)
-        .untilAsserted(
-            () -> {
-              client.start(EtcdClient.PUT, put("small", 1));
-              assertThat(prometheus.query("up == 1")).hasSize(3);
-              for (String query : queries) {
-                assertThat(prometheus.query("(" + query + ") >= 0")).as(query).isNotEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          client.start(EtcdClient.PUT, put("small", 1));
+          assertThat(prometheus.query("up == 1")).hasSize(3);
+          for (String query : queries) {
+            assertThat(prometheus.query("(" + query + ") >= 0")).as(query).isNotEmpty();
+          }
+        });
     List<String> choices = new ArrayList<>();
     for (String variable : dashboard.path("templating").findValuesAsText("query")) {
       Matcher values = LABEL_VALUES.matcher(variable);
@@ -172,24 +171,23 @@ class PrometheusIT {
   private static void awaitAlerts(Prometheus prometheus, String... expected) {
     await()
         .pollInterval(POLL)
-        .untilAsserted(
-            () -> {
-              JsonNode rules = prometheus.get("rules");
-              assertThat(rules.findValuesAsText("health")).containsOnly("ok");
-              List<String> active = new ArrayList<>();
-              for (JsonNode alert : rules.findParents("activeAt")) {
-                JsonNode labels = alert.path("labels");
-                String name = labels.path("alertname").asText();
-                if (!ABOUT_SPEED.contains(name)) {
-                  assertThat(alert.path("state").asText()).as(name).isEqualTo("firing");
-                  assertThat(alert.at("/annotations/summary").asText()).doesNotContain("<");
-                  String severity = labels.path("severity").asText();
-                  String instance = labels.path("instance").asText();
-                  active.add(String.join(" ", name, severity, instance).strip());
-                }
-              }
-              assertThat(active).containsExactlyInAnyOrder(expected);
-            });
+        .untilAsserted(() -> {
+          JsonNode rules = prometheus.get("rules");
+          assertThat(rules.findValuesAsText("health")).containsOnly("ok");
+          List<String> active = new ArrayList<>();
+          for (JsonNode alert : rules.findParents("activeAt")) {
+            JsonNode labels = alert.path("labels");
+            String name = labels.path("alertname").asText();
+            if (!ABOUT_SPEED.contains(name)) {
+              assertThat(alert.path("state").asText()).as(name).isEqualTo("firing");
+              assertThat(alert.at("/annotations/summary").asText()).doesNotContain("<");
+              String severity = labels.path("severity").asText();
+              String instance = labels.path("instance").asText();
+              active.add(String.join(" ", name, severity, instance).strip());
+            }
+          }
+          assertThat(active).containsExactlyInAnyOrder(expected);
+        });
   }
 
   private static void fillQuota(EtcdClient client) {
@@ -216,14 +214,13 @@ class PrometheusIT {
 
   private static List<String> conditions(List<JsonNode> rules) {
     return rules.stream()
-        .map(
-            rule ->
-                String.join(
-                    " ",
-                    rule.path("alert").asText(),
-                    rule.path("expr").asText().strip().replace('\n', ' '),
-                    rule.path("for").asText(),
-                    rule.at("/labels/severity").asText()))
+        .map(rule ->
+            String.join(
+                " ",
+                rule.path("alert").asText(),
+                rule.path("expr").asText().strip().replace('\n', ' '),
+                rule.path("for").asText(),
+                rule.at("/labels/severity").asText()))
         .toList();
   }
 

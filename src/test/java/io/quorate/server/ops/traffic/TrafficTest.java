@@ -91,13 +91,12 @@ class TrafficTest {
             "/quoratepb.Inspect/Top 1 0",
             "/etcdserverpb.Watch/Watch 0 0");
     await()
-        .untilAsserted(
-            () -> {
-              List<Load> prefixes = top(root).getPrefixes().getRowsList();
-              assertThat(prefixes.get(1).getResponseBytes()).isBetween(1000L, 1300L);
-              assertThat(prefixes.get(0).getResponseBytes()).isBetween(20_000L, 20_300L);
-              assertThat(prefixes.get(0).getRequestBytes()).isBetween(20_000L, 20_100L);
-            });
+        .untilAsserted(() -> {
+          List<Load> prefixes = top(root).getPrefixes().getRowsList();
+          assertThat(prefixes.get(1).getResponseBytes()).isBetween(1000L, 1300L);
+          assertThat(prefixes.get(0).getResponseBytes()).isBetween(20_000L, 20_300L);
+          assertThat(prefixes.get(0).getRequestBytes()).isBetween(20_000L, 20_100L);
+        });
   }
 
   /** Repeats {@code call}, since a busy machine can make any stage the longest for once. */

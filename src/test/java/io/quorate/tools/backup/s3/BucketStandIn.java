@@ -240,7 +240,8 @@ final class BucketStandIn implements AutoCloseable {
   private static Response metadata(String path) {
     String key =
         """
-        {"AccessKeyId": "%s", "SecretAccessKey": "s", "Token": "t", "Expiration": "%s"}"""
+        {"AccessKeyId": "%s", "SecretAccessKey": "s", "Token": "t", "Expiration": "%s"}\
+        """
             .formatted(path.replaceAll(".*/", ""), Instant.now().plusSeconds(3600));
     return Response.of(200, path.matches(".*/(instance|container)") ? key : "instance");
   }

@@ -285,11 +285,10 @@ class PageIT {
     store.put("/busy/" + MARKUP, "v");
     assertThat(tab.row("By prefix", "/busy/")).isVisible();
     assertThat(tab.row("By host", "127.0.0.1")).isVisible();
-    tab.page.waitForCondition(
-        () -> {
-          store.put("/busy/" + MARKUP, "v");
-          return tab.row("Slow calls", MARKUP).count() > 0;
-        });
+    tab.page.waitForCondition(() -> {
+      store.put("/busy/" + MARKUP, "v");
+      return tab.row("Slow calls", MARKUP).count() > 0;
+    });
   }
 
   @Test

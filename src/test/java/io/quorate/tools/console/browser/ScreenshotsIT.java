@@ -46,7 +46,8 @@ class ScreenshotsIT {
       """
       {"service":"checkout","image":"shop/checkout:%s","replicas":%d,"regions":["eu-west",\
       "us-east"],"limits":{"requestsPerSecond":%d,"timeout":"2s"},"features":{"giftCards":%b,\
-      "expressPay":true}}""";
+      "expressPay":true}}\
+      """;
 
   private record Group(String pattern, int keys, int bytes) {}
 

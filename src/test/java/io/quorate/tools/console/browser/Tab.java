@@ -23,23 +23,20 @@ final class Tab implements AutoCloseable {
     page.context().setDefaultTimeout(WaitLimit.MAX.toMillis());
     page.setViewportSize(1280, 800);
     page.onPageError(errors::add);
-    page.onConsoleMessage(
-        message -> {
-          if (message.type().equals("error")) {
-            errors.add(message.text() + " at " + message.location());
-          }
-        });
-    page.onDialog(
-        dialog -> {
-          errors.add("a script opened the dialog " + dialog.message());
-          dialog.dismiss();
-        });
-    page.onRequest(
-        request -> {
-          if (!request.url().startsWith(console.link("").replace("#/", ""))) {
-            errors.add("a request to " + request.url());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      if (message.type().equals("error")) {
+        errors.add(message.text() + " at " + message.location());
+      }
+    });
+    page.onDialog(dialog -> {
+      errors.add("a script opened the dialog " + dialog.message());
+      dialog.dismiss();
+    });
+    page.onRequest(request -> {
+      if (!request.url().startsWith(console.link("").replace("#/", ""))) {
+        errors.add("a request to " + request.url());
+      }
+    });
   }
 
   /** Opens the URL that the console printed. */

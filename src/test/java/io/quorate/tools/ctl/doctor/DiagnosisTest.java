@@ -117,12 +117,11 @@ class DiagnosisTest {
   private String found() {
     Findings findings = Diagnosis.of(facts()).findings();
     return findings.all().stream()
-        .map(
-            each ->
-                (each.isProblem() ? "PROBLEM " : "ADVICE ")
-                    + each.fault().label
-                    + ": "
-                    + String.join("; ", findings.evidence(each)))
+        .map(each ->
+            (each.isProblem() ? "PROBLEM " : "ADVICE ")
+                + each.fault().label
+                + ": "
+                + String.join("; ", findings.evidence(each)))
         .collect(Collectors.joining(" + "));
   }
 

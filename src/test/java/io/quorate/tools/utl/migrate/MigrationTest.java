@@ -315,13 +315,12 @@ class MigrationTest {
   void outlastsACompactionBetweenTheSnapshotAndTheStartOfTheCopy() throws Exception {
     AtomicReference<Migration> migration = new AtomicReference<>();
     migration.set(
-        migration(
-            line -> {
-              if (line.startsWith("waiting for the copy at")) {
-                List.of(source, copy).forEach(cluster -> result(cluster.put("snapshot", "1")));
-                writeAndCompact(migration.get());
-              }
-            }));
+        migration(line -> {
+          if (line.startsWith("waiting for the copy at")) {
+            List.of(source, copy).forEach(cluster -> result(cluster.put("snapshot", "1")));
+            writeAndCompact(migration.get());
+          }
+        }));
     assertThat(migration.get().runFenced(() -> true).toString()).matches("revision 5, hash \\w+");
   }
 
@@ -329,13 +328,12 @@ class MigrationTest {
   void writesNothingToAnotherClusterWhoseRevisionTheSourceHasCompacted() {
     AtomicReference<Migration> migration = new AtomicReference<>();
     migration.set(
-        migration(
-            line -> {
-              if (line.startsWith("waiting for the copy at")) {
-                result(copy.put("a", "other"));
-                writeAndCompact(migration.get());
-              }
-            }));
+        migration(line -> {
+          if (line.startsWith("waiting for the copy at")) {
+            result(copy.put("a", "other"));
+            writeAndCompact(migration.get());
+          }
+        }));
     assertThatThrownBy(() -> migration.get().run(() -> true))
         .hasMessageStartingWith("the copy has another revision 2 than the source");
     assertThat(ClusterCopy.revision(copy)).isEqualTo(2);
