@@ -143,7 +143,7 @@ public final class SimNetwork {
       lastArrival.put(way, arrival);
     }
     time.after(delay, () -> receive.accept(m));
-    if (hostile && m.kind() != Message.Kind.PROPOSE && random.chance(20)) {
+    if (hostile && !(m instanceof Message.Propose) && random.chance(20)) {
       stats.count(SimFault.DUPLICATE);
       time.after(
           delay + random.nextInt(swarm.delayMicros()) * VirtualTime.MICROS,

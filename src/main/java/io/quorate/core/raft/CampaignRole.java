@@ -61,22 +61,22 @@ abstract class CampaignRole extends RaftRole {
   }
 
   @Override
-  public void append(Message.Append m) {
+  void append(Message.Append m) {
     followLeader(m);
   }
 
   @Override
-  public void heartbeat(Message.Heartbeat m) {
+  void heartbeat(Message.Heartbeat m) {
     followLeader(m);
   }
 
   @Override
-  public void installSnapshot(Message.InstallSnapshot m) {
+  void installSnapshot(Message.InstallSnapshot m) {
     followLeader(m);
   }
 
   private void followLeader(Message m) {
     core.becomeFollower(core.term(), m.from());
-    m.accept(core.role());
+    core.role().receive(m);
   }
 }

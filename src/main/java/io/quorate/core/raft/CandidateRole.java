@@ -40,7 +40,7 @@ final class CandidateRole extends CampaignRole {
   }
 
   @Override
-  public void voteReply(Message.VoteReply m) {
+  void voteReply(Message.VoteReply m) {
     if (learnCommit(m.commit(), m.commitTerm())) {
       recordVote(m.from(), m.granted() && canLead(m.commit(), m.commitTerm()));
     }

@@ -25,7 +25,7 @@ final class FollowerRole extends RaftRole {
   }
 
   @Override
-  public void append(Message.Append m) {
+  void append(Message.Append m) {
     core.follow(m.from());
     RaftLog log = core.log();
     if (m.prevIndex() < log.commit()) {
@@ -64,7 +64,7 @@ final class FollowerRole extends RaftRole {
   }
 
   @Override
-  public void commit(Message.Commit m) {
+  void commit(Message.Commit m) {
     core.follow(m.from());
     if (core.log().matches(m.index(), m.entryTerm())) {
       core.log().commitTo(m.index());
@@ -72,7 +72,7 @@ final class FollowerRole extends RaftRole {
   }
 
   @Override
-  public void heartbeat(Message.Heartbeat m) {
+  void heartbeat(Message.Heartbeat m) {
     core.follow(m.from());
     RaftLog log = core.log();
     // The leader never sends more than what this member acknowledged in this term.
@@ -88,7 +88,7 @@ final class FollowerRole extends RaftRole {
   }
 
   @Override
-  public void installSnapshot(Message.InstallSnapshot m) {
+  void installSnapshot(Message.InstallSnapshot m) {
     core.follow(m.from());
     SnapshotMeta meta = m.meta();
     RaftLog log = core.log();
@@ -106,7 +106,7 @@ final class FollowerRole extends RaftRole {
   }
 
   @Override
-  public void timeoutNow(Message.TimeoutNow m) {
+  void timeoutNow(Message.TimeoutNow m) {
     core.campaignForTransfer();
   }
 }

@@ -35,7 +35,7 @@ final class HistoryGuard {
   }
 
   /** Whether to ignore {@code m}, which comes from the leader of the current term. */
-  boolean disputes(Message m) {
+  boolean disputes(Message.FromLeader m) {
     if (contradicts(m)) {
       disputedTerm = m.term();
       ticksLeft = disputeTicks;
@@ -43,21 +43,24 @@ final class HistoryGuard {
     return m.term() == disputedTerm && ticksLeft > 0;
   }
 
-  private boolean contradicts(Message m) {
-    if (m instanceof Message.Append append) {
-      // If the last of the committed entries matches, so do those before it.
-      long committed = Math.min(log.commit() - append.prevIndex(), append.entries().size());
-      if (committed <= 0) {
-        return log.contradicts(append.prevIndex(), append.prevTerm());
-      }
-      LogEntry entry = append.entries().get((int) committed - 1);
-      return log.contradicts(entry.index(), entry.term());
+  private boolean contradicts(Message.FromLeader m) {
+    return switch (m) {
+      case Message.Append append -> contradictsCommitted(append);
+      case Message.Commit commit -> log.contradicts(commit.index(), commit.entryTerm());
+      case Message.Heartbeat _ -> false;
+      case Message.InstallSnapshot snapshot ->
+          log.contradicts(snapshot.meta().index(), snapshot.meta().term());
+    };
+  }
+
+  private boolean contradictsCommitted(Message.Append append) {
+    // If the last of the committed entries matches, so do those before it.
+    long committed = Math.min(log.commit() - append.prevIndex(), append.entries().size());
+    if (committed <= 0) {
+      return log.contradicts(append.prevIndex(), append.prevTerm());
     }
-    if (m instanceof Message.InstallSnapshot snapshot) {
-      return log.contradicts(snapshot.meta().index(), snapshot.meta().term());
-    }
-    return m instanceof Message.Commit commit
-        && log.contradicts(commit.index(), commit.entryTerm());
+    LogEntry entry = append.entries().get((int) committed - 1);
+    return log.contradicts(entry.index(), entry.term());
   }
 
   /**

@@ -307,7 +307,7 @@ final class LeaderRole extends RaftRole {
   }
 
   @Override
-  public void appendReply(Message.AppendReply m) {
+  void appendReply(Message.AppendReply m) {
     Progress progress = replicator.find(m.from());
     if (progress == null) {
       return;
@@ -323,7 +323,7 @@ final class LeaderRole extends RaftRole {
   }
 
   @Override
-  public void heartbeatReply(Message.HeartbeatReply m) {
+  void heartbeatReply(Message.HeartbeatReply m) {
     Progress progress = replicator.find(m.from());
     if (progress == null) {
       return;
@@ -334,7 +334,7 @@ final class LeaderRole extends RaftRole {
   }
 
   @Override
-  public void propose(Message.Propose m) {
+  void propose(Message.Propose m) {
     long bytes = sizeBytes(m.payloads());
     if (deferred.isEmpty() || deferredBytes + bytes <= core.config().limits().proposalBytesMax()) {
       deferred.add(m);
@@ -369,7 +369,7 @@ final class LeaderRole extends RaftRole {
   // leader when the read arrived there. If this leader and the sender are a quorum, no later leader
   // existed then, and no round of heartbeats is needed (dissertation, section 6.4).
   @Override
-  public void readIndex(Message.ReadIndex m) {
+  void readIndex(Message.ReadIndex m) {
     if (hasCommittedInTerm() && core.quorum().reachedBy(id -> id == core.id() || id == m.from())) {
       long index = core.log().commit();
       core.outbox().send(new Message.ReadIndexReply(core.id(), m.from(), m.context(), index));
@@ -379,27 +379,27 @@ final class LeaderRole extends RaftRole {
   }
 
   @Override
-  public void transferLeader(Message.TransferLeader m) {
+  void transferLeader(Message.TransferLeader m) {
     transfer(m.target());
   }
 
   @Override
-  public void append(Message.Append m) {
+  void append(Message.Append m) {
     refuseSecondLeader(m);
   }
 
   @Override
-  public void commit(Message.Commit m) {
+  void commit(Message.Commit m) {
     refuseSecondLeader(m);
   }
 
   @Override
-  public void heartbeat(Message.Heartbeat m) {
+  void heartbeat(Message.Heartbeat m) {
     refuseSecondLeader(m);
   }
 
   @Override
-  public void installSnapshot(Message.InstallSnapshot m) {
+  void installSnapshot(Message.InstallSnapshot m) {
     refuseSecondLeader(m);
   }
 

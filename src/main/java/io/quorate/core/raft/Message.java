@@ -12,9 +12,6 @@ import java.util.List;
  * carry 0.
  */
 public sealed interface Message {
-  /** The kind of message. */
-  Kind kind();
-
   /** The id of the sending member. */
   long from();
 
@@ -24,59 +21,8 @@ public sealed interface Message {
   /** The term, see above. */
   long term();
 
-  /** Calls the method of {@code visitor} that is for this kind. */
-  void accept(Visitor visitor);
-
-  /** The kinds, each with its code in frames, which never changes. */
-  enum Kind {
-    PRE_VOTE(1),
-    PRE_VOTE_REPLY(2),
-    VOTE(3),
-    VOTE_REPLY(4),
-    APPEND(5),
-    APPEND_REPLY(6),
-    HEARTBEAT(7),
-    HEARTBEAT_REPLY(8),
-    INSTALL_SNAPSHOT(9),
-    TIMEOUT_NOW(10),
-    PROPOSE(11),
-    READ_INDEX(12),
-    READ_INDEX_REPLY(13),
-    TRANSFER_LEADER(14),
-    COMMIT(15);
-
-    private static final Kind[] BY_CODE = new Kind[values().length + 1];
-
-    static {
-      for (Kind kind : values()) {
-        BY_CODE[kind.code] = kind;
-      }
-    }
-
-    private final int code;
-
-    Kind(int code) {
-      this.code = code;
-    }
-
-    /** The code of this kind in frames. */
-    public int code() {
-      return code;
-    }
-
-    /** Whether only a leader sends it. */
-    boolean isFromLeader() {
-      return this == APPEND || this == HEARTBEAT || this == INSTALL_SNAPSHOT || this == COMMIT;
-    }
-
-    /** The kind of {@code code}; throws {@link IllegalArgumentException} for an unknown one. */
-    public static Kind of(int code) {
-      if (code <= 0 || code >= BY_CODE.length) {
-        throw new IllegalArgumentException("unknown message kind " + code);
-      }
-      return BY_CODE[code];
-    }
-  }
+  /** A message that only a leader sends. */
+  sealed interface FromLeader extends Message {}
 
   /**
    * A pre-vote request: would the receiver vote for the sender in {@code term} (dissertation,
@@ -84,17 +30,7 @@ public sealed interface Message {
    *
    * @param log the sender's log, see {@link Vote}
    */
-  record PreVote(long from, long to, long term, LogPosition log) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.PRE_VOTE;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.preVote(this);
-    }
-  }
+  record PreVote(long from, long to, long term, LogPosition log) implements Message {}
 
   /**
    * The response to a pre-vote request.
@@ -105,17 +41,7 @@ public sealed interface Message {
    * @param commitTerm the term of the entry there
    */
   record PreVoteReply(long from, long to, long term, boolean granted, long commit, long commitTerm)
-      implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.PRE_VOTE_REPLY;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.preVoteReply(this);
-    }
-  }
+      implements Message {}
 
   /**
    * A vote request (RequestVote of the Raft paper, section 5.2).
@@ -127,17 +53,8 @@ public sealed interface Message {
    * @param transfer whether the leader requested this election to transfer its leadership, so that
    *     members vote although they hear from it (dissertation, section 4.2.3)
    */
-  record Vote(long from, long to, long term, LogPosition log, boolean transfer) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.VOTE;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.vote(this);
-    }
-  }
+  record Vote(long from, long to, long term, LogPosition log, boolean transfer)
+      implements Message {}
 
   /**
    * The response to a vote request.
@@ -149,17 +66,7 @@ public sealed interface Message {
    * @param commitTerm the term of the entry there
    */
   record VoteReply(long from, long to, long term, boolean granted, long commit, long commitTerm)
-      implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.VOTE_REPLY;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.voteReply(this);
-    }
-  }
+      implements Message {}
 
   /**
    * An append (AppendEntries of the Raft paper, section 5.3).
@@ -177,17 +84,7 @@ public sealed interface Message {
       long prevTerm,
       long commit,
       List<LogEntry> entries)
-      implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.APPEND;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.append(this);
-    }
-  }
+      implements FromLeader {}
 
   /**
    * The response to an append or a snapshot.
@@ -200,17 +97,7 @@ public sealed interface Message {
    */
   record AppendReply(
       long from, long to, long term, long index, boolean success, long hintIndex, long hintTerm)
-      implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.APPEND_REPLY;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.appendReply(this);
-    }
-  }
+      implements Message {}
 
   /**
    * A new commit index. It replaces an empty append, but needs no response: if it is lost, a
@@ -220,17 +107,7 @@ public sealed interface Message {
    * @param entryTerm the term of the entry there; a receiver whose log has another term there
    *     ignores the message
    */
-  record Commit(long from, long to, long term, long index, long entryTerm) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.COMMIT;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.commit(this);
-    }
-  }
+  record Commit(long from, long to, long term, long index, long entryTerm) implements FromLeader {}
 
   /**
    * A heartbeat of the leader.
@@ -238,34 +115,14 @@ public sealed interface Message {
    * @param commit the leader's commit index, at most the receiver's match index
    * @param round the ReadIndex round that the response confirms; 0 for none
    */
-  record Heartbeat(long from, long to, long term, long commit, long round) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.HEARTBEAT;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.heartbeat(this);
-    }
-  }
+  record Heartbeat(long from, long to, long term, long commit, long round) implements FromLeader {}
 
   /**
    * The response to a heartbeat.
    *
    * @param round the round of the heartbeat
    */
-  record HeartbeatReply(long from, long to, long term, long round) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.HEARTBEAT_REPLY;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.heartbeatReply(this);
-    }
-  }
+  record HeartbeatReply(long from, long to, long term, long round) implements Message {}
 
   /**
    * A snapshot (Raft paper, section 7). From a leader's core it asks the owner to send a snapshot;
@@ -275,30 +132,10 @@ public sealed interface Message {
    *
    * @param meta the newest snapshot that the leader could send
    */
-  record InstallSnapshot(long from, long to, long term, SnapshotMeta meta) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.INSTALL_SNAPSHOT;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.installSnapshot(this);
-    }
-  }
+  record InstallSnapshot(long from, long to, long term, SnapshotMeta meta) implements FromLeader {}
 
   /** Tells the receiver to campaign at once (dissertation, section 3.10). */
-  record TimeoutNow(long from, long to, long term) implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.TIMEOUT_NOW;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.timeoutNow(this);
-    }
-  }
+  record TimeoutNow(long from, long to, long term) implements Message {}
 
   /**
    * A proposal, forwarded to the leader of {@code term}. No other leader accepts it, so it becomes
@@ -308,17 +145,7 @@ public sealed interface Message {
    * @param payloads one for each entry, at least one
    */
   record Propose(long from, long to, long term, LogEntry.Kind entryKind, List<Bytes> payloads)
-      implements Message {
-    @Override
-    public Kind kind() {
-      return Kind.PROPOSE;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.propose(this);
-    }
-  }
+      implements Message {}
 
   /**
    * A ReadIndex request, forwarded to the leader by a follower. It confirms the leader just like a
@@ -328,18 +155,8 @@ public sealed interface Message {
    */
   record ReadIndex(long from, long to, long context) implements Message {
     @Override
-    public Kind kind() {
-      return Kind.READ_INDEX;
-    }
-
-    @Override
     public long term() {
       return 0;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.readIndex(this);
     }
   }
 
@@ -351,18 +168,8 @@ public sealed interface Message {
    */
   record ReadIndexReply(long from, long to, long context, long index) implements Message {
     @Override
-    public Kind kind() {
-      return Kind.READ_INDEX_REPLY;
-    }
-
-    @Override
     public long term() {
       return 0;
-    }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.readIndexReply(this);
     }
   }
 
@@ -373,51 +180,8 @@ public sealed interface Message {
    */
   record TransferLeader(long from, long to, long target) implements Message {
     @Override
-    public Kind kind() {
-      return Kind.TRANSFER_LEADER;
-    }
-
-    @Override
     public long term() {
       return 0;
     }
-
-    @Override
-    public void accept(Visitor visitor) {
-      visitor.transferLeader(this);
-    }
-  }
-
-  /** One method for each kind of message. */
-  interface Visitor {
-    void preVote(PreVote m);
-
-    void preVoteReply(PreVoteReply m);
-
-    void vote(Vote m);
-
-    void voteReply(VoteReply m);
-
-    void append(Append m);
-
-    void appendReply(AppendReply m);
-
-    void commit(Commit m);
-
-    void heartbeat(Heartbeat m);
-
-    void heartbeatReply(HeartbeatReply m);
-
-    void installSnapshot(InstallSnapshot m);
-
-    void timeoutNow(TimeoutNow m);
-
-    void propose(Propose m);
-
-    void readIndex(ReadIndex m);
-
-    void readIndexReply(ReadIndexReply m);
-
-    void transferLeader(TransferLeader m);
   }
 }

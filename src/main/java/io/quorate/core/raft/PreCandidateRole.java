@@ -27,7 +27,7 @@ final class PreCandidateRole extends CampaignRole {
   }
 
   @Override
-  public void preVoteReply(Message.PreVoteReply m) {
+  void preVoteReply(Message.PreVoteReply m) {
     // A granted pre-vote carries the requested term; an older one answers an earlier request.
     if (learnCommit(m.commit(), m.commitTerm()) && (!m.granted() || m.term() == core.term() + 1)) {
       recordVote(m.from(), m.granted() && canLead(m.commit(), m.commitTerm()));

@@ -116,10 +116,12 @@ public final class RaftCore {
       rejectStale(m);
       return;
     }
-    if (m.kind().isFromLeader() && role.kind() != RoleKind.LEADER && history.disputes(m)) {
+    if (m instanceof Message.FromLeader led
+        && role.kind() != RoleKind.LEADER
+        && history.disputes(led)) {
       forgetLeader();
     } else {
-      m.accept(role);
+      role.receive(m);
     }
   }
 
@@ -456,16 +458,16 @@ public final class RaftCore {
   // pre-vote, which nobody has entered, and that of a candidate while this member hears from a
   // leader (dissertation, section 4.2.3), unless that leader requested the election.
   private boolean raiseTerm(Message m) {
-    boolean requestsVote = m.kind() == Message.Kind.PRE_VOTE || m.kind() == Message.Kind.VOTE;
+    boolean requestsVote = m instanceof Message.PreVote || m instanceof Message.Vote;
     boolean transfer = m instanceof Message.Vote vote && vote.transfer();
     if (requestsVote && !transfer && hasActiveLeader()) {
       return false;
     }
     boolean entered =
-        m.kind() != Message.Kind.PRE_VOTE
+        !(m instanceof Message.PreVote)
             && !(m instanceof Message.PreVoteReply reply && reply.granted());
     if (entered) {
-      becomeFollower(m.term(), m.kind().isFromLeader() ? m.from() : HardState.NOBODY);
+      becomeFollower(m.term(), m instanceof Message.FromLeader ? m.from() : HardState.NOBODY);
     }
     return true;
   }
@@ -480,17 +482,17 @@ public final class RaftCore {
   // log may be the only one that can win.
   private void rejectStale(Message m) {
     LogPosition known = log.position();
-    if (m.kind().isFromLeader()) {
+    if (m instanceof Message.FromLeader) {
       // If a later term has committed, a majority deposes the leader. If it does not, it has lost
       // that term, and this member must not win an election against what it has committed since.
       if (known.commitTerm() <= m.term()) {
         outbox.sendAfterPersist(new Message.AppendReply(id(), m.from(), term, 0, false, 0, 0));
       }
-    } else if (m.kind() == Message.Kind.PRE_VOTE) {
+    } else if (m instanceof Message.PreVote) {
       outbox.send(
           new Message.PreVoteReply(
               id(), m.from(), term, false, known.commit(), known.commitTerm()));
-    } else if (m.kind() == Message.Kind.VOTE) {
+    } else if (m instanceof Message.Vote) {
       outbox.sendAfterPersist(
           new Message.VoteReply(id(), m.from(), term, false, known.commit(), known.commitTerm()));
     }

@@ -7,7 +7,7 @@ import java.util.List;
  * The behaviour of a member in one role. This base class does what all roles do: it votes, and
  * forwards requests to the leader. It ignores all other messages.
  */
-abstract class RaftRole implements Message.Visitor {
+abstract class RaftRole {
   final RaftCore core;
 
   RaftRole(RaftCore core) {
@@ -18,6 +18,27 @@ abstract class RaftRole implements Message.Visitor {
 
   /** Advances time by one tick. */
   abstract void tick();
+
+  /** Handles a message that has passed the checks of its term. */
+  final void receive(Message message) {
+    switch (message) {
+      case Message.Append m -> append(m);
+      case Message.AppendReply m -> appendReply(m);
+      case Message.Commit m -> commit(m);
+      case Message.Heartbeat m -> heartbeat(m);
+      case Message.HeartbeatReply m -> heartbeatReply(m);
+      case Message.Propose m -> propose(m);
+      case Message.ReadIndex m -> readIndex(m);
+      case Message.ReadIndexReply m -> readIndexReply(m);
+      case Message.PreVote m -> preVote(m);
+      case Message.PreVoteReply m -> preVoteReply(m);
+      case Message.Vote m -> vote(m);
+      case Message.VoteReply m -> voteReply(m);
+      case Message.InstallSnapshot m -> installSnapshot(m);
+      case Message.TimeoutNow m -> timeoutNow(m);
+      case Message.TransferLeader m -> transferLeader(m);
+    }
+  }
 
   /** Adds output right before {@link RaftCore#ready} returns it. */
   void flush() {}
@@ -73,8 +94,7 @@ abstract class RaftRole implements Message.Visitor {
    * vote (dissertation, section 9.6). A refusal carries at least the present term of the sender:
    * the sender would drop it as stale otherwise, and with it the commit index that it may need.
    */
-  @Override
-  public void preVote(Message.PreVote m) {
+  void preVote(Message.PreVote m) {
     learnCommit(m.log().commit(), m.log().commitTerm());
     boolean free = m.term() > core.term() || core.mayVoteFor(m.from());
     boolean granted = free && core.log().isUpToDate(m.log().lastIndex(), m.log().lastTerm());
@@ -90,8 +110,7 @@ abstract class RaftRole implements Message.Visitor {
    * Votes by the rules of the Raft paper, sections 5.2 and 5.4.1. The response waits until the vote
    * is durable.
    */
-  @Override
-  public void vote(Message.Vote m) {
+  void vote(Message.Vote m) {
     learnCommit(m.log().commit(), m.log().commitTerm());
     boolean granted =
         core.mayVoteFor(m.from()) && core.log().isUpToDate(m.log().lastIndex(), m.log().lastTerm());
@@ -105,47 +124,34 @@ abstract class RaftRole implements Message.Visitor {
                 core.id(), m.from(), core.term(), granted, log.commit(), log.commitTerm()));
   }
 
-  @Override
-  public void preVoteReply(Message.PreVoteReply m) {}
+  void preVoteReply(Message.PreVoteReply m) {}
 
-  @Override
-  public void voteReply(Message.VoteReply m) {}
+  void voteReply(Message.VoteReply m) {}
 
-  @Override
-  public void append(Message.Append m) {}
+  void append(Message.Append m) {}
 
-  @Override
-  public void appendReply(Message.AppendReply m) {}
+  void appendReply(Message.AppendReply m) {}
 
-  @Override
-  public void commit(Message.Commit m) {}
+  void commit(Message.Commit m) {}
 
-  @Override
-  public void heartbeat(Message.Heartbeat m) {}
+  void heartbeat(Message.Heartbeat m) {}
 
-  @Override
-  public void heartbeatReply(Message.HeartbeatReply m) {}
+  void heartbeatReply(Message.HeartbeatReply m) {}
 
-  @Override
-  public void installSnapshot(Message.InstallSnapshot m) {}
+  void installSnapshot(Message.InstallSnapshot m) {}
 
-  @Override
-  public void timeoutNow(Message.TimeoutNow m) {}
+  void timeoutNow(Message.TimeoutNow m) {}
 
   // A forwarded request is not forwarded again: two members that take each other for the leader
   // would send it back and forth. Its sender times out and retries.
-  @Override
-  public void propose(Message.Propose m) {}
+  void propose(Message.Propose m) {}
 
-  @Override
-  public void readIndex(Message.ReadIndex m) {}
+  void readIndex(Message.ReadIndex m) {}
 
-  @Override
-  public void readIndexReply(Message.ReadIndexReply m) {
+  void readIndexReply(Message.ReadIndexReply m) {
     core.history().checkReadIndex(m);
     core.outbox().addReadState(m.context(), m.index());
   }
 
-  @Override
-  public void transferLeader(Message.TransferLeader m) {}
+  void transferLeader(Message.TransferLeader m) {}
 }

@@ -31,23 +31,85 @@ public final class MessageCodec {
   /** The initial capacity of a list, whatever length the frame claims. */
   private static final int LIST_ROOM = 64;
 
+  /** The kinds of messages, each with its code in frames, which never changes. */
+  enum Kind {
+    PRE_VOTE(1),
+    PRE_VOTE_REPLY(2),
+    VOTE(3),
+    VOTE_REPLY(4),
+    APPEND(5),
+    APPEND_REPLY(6),
+    HEARTBEAT(7),
+    HEARTBEAT_REPLY(8),
+    INSTALL_SNAPSHOT(9),
+    TIMEOUT_NOW(10),
+    PROPOSE(11),
+    READ_INDEX(12),
+    READ_INDEX_REPLY(13),
+    TRANSFER_LEADER(14),
+    COMMIT(15);
+
+    private static final Kind[] BY_CODE = new Kind[values().length + 1];
+
+    static {
+      for (Kind kind : values()) {
+        BY_CODE[kind.code] = kind;
+      }
+    }
+
+    private final int code;
+
+    Kind(int code) {
+      this.code = code;
+    }
+
+    /** The kind of {@code code}; throws {@link IllegalArgumentException} for an unknown one. */
+    static Kind of(int code) {
+      if (code <= 0 || code >= BY_CODE.length) {
+        throw new IllegalArgumentException("unknown message kind " + code);
+      }
+      return BY_CODE[code];
+    }
+
+    /** The kind of {@code message}. */
+    static Kind of(Message message) {
+      return switch (message) {
+        case Message.Append _ -> APPEND;
+        case Message.AppendReply _ -> APPEND_REPLY;
+        case Message.Commit _ -> COMMIT;
+        case Message.Heartbeat _ -> HEARTBEAT;
+        case Message.HeartbeatReply _ -> HEARTBEAT_REPLY;
+        case Message.Propose _ -> PROPOSE;
+        case Message.ReadIndex _ -> READ_INDEX;
+        case Message.ReadIndexReply _ -> READ_INDEX_REPLY;
+        case Message.PreVote _ -> PRE_VOTE;
+        case Message.PreVoteReply _ -> PRE_VOTE_REPLY;
+        case Message.Vote _ -> VOTE;
+        case Message.VoteReply _ -> VOTE_REPLY;
+        case Message.InstallSnapshot _ -> INSTALL_SNAPSHOT;
+        case Message.TimeoutNow _ -> TIMEOUT_NOW;
+        case Message.TransferLeader _ -> TRANSFER_LEADER;
+      };
+    }
+  }
+
   private MessageCodec() {}
 
   /** The exact size of the encoded {@code message}, in bytes. */
   public static int sizeBytes(Message message) {
     long fields =
-        switch (message.kind()) {
-          case HEARTBEAT, COMMIT -> 2 * Long.BYTES;
-          case PRE_VOTE -> 4 * Long.BYTES;
-          case VOTE -> 4 * Long.BYTES + 1;
-          case READ_INDEX_REPLY -> 2 * Long.BYTES;
-          case PRE_VOTE_REPLY, VOTE_REPLY -> 2 * Long.BYTES + 1;
-          case APPEND_REPLY -> 3 * Long.BYTES + 1;
-          case HEARTBEAT_REPLY, READ_INDEX, TRANSFER_LEADER -> Long.BYTES;
-          case TIMEOUT_NOW -> 0;
-          case APPEND -> 3 * Long.BYTES + entriesBytes(((Message.Append) message).entries());
-          case INSTALL_SNAPSHOT -> metaBytes(((Message.InstallSnapshot) message).meta());
-          case PROPOSE -> 1 + payloadsBytes(((Message.Propose) message).payloads());
+        switch (message) {
+          case Message.Append m -> 3 * Long.BYTES + entriesBytes(m.entries());
+          case Message.AppendReply _ -> 3 * Long.BYTES + 1;
+          case Message.Commit _, Message.Heartbeat _, Message.ReadIndexReply _ -> 2 * Long.BYTES;
+          case Message.HeartbeatReply _, Message.ReadIndex _, Message.TransferLeader _ ->
+              Long.BYTES;
+          case Message.Propose m -> 1 + payloadsBytes(m.payloads());
+          case Message.PreVote _ -> 4 * Long.BYTES;
+          case Message.Vote _ -> 4 * Long.BYTES + 1;
+          case Message.PreVoteReply _, Message.VoteReply _ -> 2 * Long.BYTES + 1;
+          case Message.InstallSnapshot m -> metaBytes(m.meta());
+          case Message.TimeoutNow _ -> 0;
         };
     return Math.toIntExact(HEAD_BYTES + fields);
   }
@@ -87,9 +149,9 @@ public final class MessageCodec {
 
   /** Writes {@code message} to {@code out}, which has capacity for {@link #sizeBytes}. */
   static void encode(Message message, ByteBuffer out) {
-    out.put((byte) VERSION).put((byte) message.kind().code());
+    out.put((byte) VERSION).put((byte) Kind.of(message).code);
     out.putLong(message.from()).putLong(message.to()).putLong(message.term());
-    message.accept(new Fields(out));
+    putFields(out, message);
   }
 
   /**
@@ -107,7 +169,7 @@ public final class MessageCodec {
       throw new IllegalArgumentException(
           "message of version " + version + ", but this member supports " + VERSION);
     }
-    Message.Kind kind = Message.Kind.of(in.get());
+    Kind kind = Kind.of(in.get());
     Message message = fields(kind, in.getLong(), in.getLong(), in.getLong(), in);
     if (!in.isAtEnd()) {
       throw new IllegalArgumentException("bytes after the end of a message: " + kind);
@@ -118,7 +180,7 @@ public final class MessageCodec {
     return message;
   }
 
-  private static Message fields(Message.Kind kind, long from, long to, long term, ByteReader in) {
+  private static Message fields(Kind kind, long from, long to, long term, ByteReader in) {
     return switch (kind) {
       case PRE_VOTE -> new Message.PreVote(from, to, term, position(in));
       case PRE_VOTE_REPLY ->
@@ -219,113 +281,74 @@ public final class MessageCodec {
   }
 
   /** Writes the fields after the header. */
-  private record Fields(ByteBuffer out) implements Message.Visitor {
-    private void put(boolean value) {
-      out.put((byte) (value ? 1 : 0));
-    }
-
-    private void put(Bytes bytes) {
-      out.putInt(bytes.size()).put(bytes.unsafeArray());
-    }
-
-    private void put(LogPosition log) {
-      out.putLong(log.lastIndex()).putLong(log.lastTerm());
-      out.putLong(log.commit()).putLong(log.commitTerm());
-    }
-
-    private void put(SortedSet<Long> ids) {
-      out.putInt(ids.size());
-      ids.forEach(out::putLong);
-    }
-
-    @Override
-    public void preVote(Message.PreVote m) {
-      put(m.log());
-    }
-
-    @Override
-    public void preVoteReply(Message.PreVoteReply m) {
-      put(m.granted());
-      out.putLong(m.commit()).putLong(m.commitTerm());
-    }
-
-    @Override
-    public void vote(Message.Vote m) {
-      put(m.log());
-      put(m.transfer());
-    }
-
-    @Override
-    public void voteReply(Message.VoteReply m) {
-      put(m.granted());
-      out.putLong(m.commit()).putLong(m.commitTerm());
-    }
-
-    @Override
-    public void append(Message.Append m) {
-      out.putLong(m.prevIndex()).putLong(m.prevTerm()).putLong(m.commit());
-      out.putInt(m.entries().size());
-      for (LogEntry entry : m.entries()) {
-        out.putLong(entry.term()).putLong(entry.index()).put((byte) entry.kind().code());
-        put(entry.data());
+  private static void putFields(ByteBuffer out, Message message) {
+    switch (message) {
+      case Message.Append m -> {
+        out.putLong(m.prevIndex()).putLong(m.prevTerm()).putLong(m.commit());
+        putEntries(out, m.entries());
       }
+      case Message.AppendReply m ->
+          out.putLong(m.index())
+              .put(byteOf(m.success()))
+              .putLong(m.hintIndex())
+              .putLong(m.hintTerm());
+      case Message.Commit m -> out.putLong(m.index()).putLong(m.entryTerm());
+      case Message.Heartbeat m -> out.putLong(m.commit()).putLong(m.round());
+      case Message.HeartbeatReply m -> out.putLong(m.round());
+      case Message.Propose m -> {
+        out.put((byte) m.entryKind().code()).putInt(m.payloads().size());
+        m.payloads().forEach(payload -> putBytes(out, payload));
+      }
+      case Message.ReadIndex m -> out.putLong(m.context());
+      case Message.ReadIndexReply m -> out.putLong(m.context()).putLong(m.index());
+      case Message.PreVote m -> putPosition(out, m.log());
+      case Message.PreVoteReply m ->
+          out.put(byteOf(m.granted())).putLong(m.commit()).putLong(m.commitTerm());
+      case Message.Vote m -> {
+        putPosition(out, m.log());
+        out.put(byteOf(m.transfer()));
+      }
+      case Message.VoteReply m ->
+          out.put(byteOf(m.granted())).putLong(m.commit()).putLong(m.commitTerm());
+      case Message.InstallSnapshot m -> putMeta(out, m.meta());
+      case Message.TimeoutNow _ -> {}
+      case Message.TransferLeader m -> out.putLong(m.target());
     }
+  }
 
-    @Override
-    public void appendReply(Message.AppendReply m) {
-      out.putLong(m.index());
-      put(m.success());
-      out.putLong(m.hintIndex()).putLong(m.hintTerm());
+  private static byte byteOf(boolean flag) {
+    return (byte) (flag ? 1 : 0);
+  }
+
+  private static void putBytes(ByteBuffer out, Bytes bytes) {
+    out.putInt(bytes.size()).put(bytes.unsafeArray());
+  }
+
+  private static void putPosition(ByteBuffer out, LogPosition log) {
+    out.putLong(log.lastIndex()).putLong(log.lastTerm());
+    out.putLong(log.commit()).putLong(log.commitTerm());
+  }
+
+  private static void putEntries(ByteBuffer out, List<LogEntry> entries) {
+    out.putInt(entries.size());
+    for (LogEntry entry : entries) {
+      out.putLong(entry.term()).putLong(entry.index()).put((byte) entry.kind().code());
+      putBytes(out, entry.data());
     }
+  }
 
-    @Override
-    public void commit(Message.Commit m) {
-      out.putLong(m.index()).putLong(m.entryTerm());
-    }
+  private static void putMeta(ByteBuffer out, SnapshotMeta meta) {
+    Membership members = meta.membership();
+    out.putLong(meta.index()).putLong(meta.term());
+    putIds(out, members.voters());
+    putIds(out, members.outgoing());
+    putIds(out, members.learners());
+    putIds(out, members.learnersNext());
+    out.put(byteOf(members.autoLeave()));
+  }
 
-    @Override
-    public void heartbeat(Message.Heartbeat m) {
-      out.putLong(m.commit()).putLong(m.round());
-    }
-
-    @Override
-    public void heartbeatReply(Message.HeartbeatReply m) {
-      out.putLong(m.round());
-    }
-
-    @Override
-    public void installSnapshot(Message.InstallSnapshot m) {
-      Membership members = m.meta().membership();
-      out.putLong(m.meta().index()).putLong(m.meta().term());
-      put(members.voters());
-      put(members.outgoing());
-      put(members.learners());
-      put(members.learnersNext());
-      put(members.autoLeave());
-    }
-
-    @Override
-    public void timeoutNow(Message.TimeoutNow m) {}
-
-    @Override
-    public void propose(Message.Propose m) {
-      out.put((byte) m.entryKind().code()).putInt(m.payloads().size());
-      m.payloads().forEach(this::put);
-    }
-
-    @Override
-    public void readIndex(Message.ReadIndex m) {
-      out.putLong(m.context());
-    }
-
-    @Override
-    public void readIndexReply(Message.ReadIndexReply m) {
-      out.putLong(m.context()).putLong(m.index());
-    }
-
-    @Override
-    public void transferLeader(Message.TransferLeader m) {
-      out.putLong(m.target());
-    }
+  private static void putIds(ByteBuffer out, SortedSet<Long> ids) {
+    out.putInt(ids.size());
+    ids.forEach(out::putLong);
   }
 }

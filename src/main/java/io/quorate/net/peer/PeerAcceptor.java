@@ -289,7 +289,7 @@ final class PeerAcceptor {
               + " on the connection of "
               + hex(preface.sender()));
     }
-    if (message.kind() == Message.Kind.HEARTBEAT_REPLY) {
+    if (message instanceof Message.HeartbeatReply) {
       traffic.heartbeatAnswered(System.nanoTime());
     }
     listener.onMessage(message);

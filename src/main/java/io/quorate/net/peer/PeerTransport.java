@@ -289,12 +289,12 @@ public final class PeerTransport implements PeerNetwork {
     int bytes = MessageCodec.sizeBytes(message);
     if (bytes > LinkLimits.MESSAGE_BYTES_MAX) {
       LOG.atError()
-          .addKeyValue("kind", message.kind())
+          .addKeyValue("kind", MessageCodec.Kind.of(message))
           .addKeyValue("bytes", bytes)
           .log("a message is too large to send");
       return null;
     }
-    if (message.kind() == Message.Kind.HEARTBEAT) {
+    if (message instanceof Message.Heartbeat) {
       peer.traffic().heartbeatSent(System.nanoTime());
     }
     return new SendQueue.MessageFrame(message, bytes);

@@ -38,7 +38,7 @@ final class SendQueue {
   record MessageFrame(Message message, int sizeBytes) implements Frame {
     @Override
     public boolean isLarge() {
-      return message.kind() == Message.Kind.APPEND || message.kind() == Message.Kind.PROPOSE;
+      return message instanceof Message.Append || message instanceof Message.Propose;
     }
 
     @Override

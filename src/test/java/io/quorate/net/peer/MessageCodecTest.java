@@ -51,7 +51,7 @@ class MessageCodecTest {
     return ids;
   }
 
-  static Message message(Message.Kind kind, SeededRandom r) {
+  static Message message(MessageCodec.Kind kind, SeededRandom r) {
     long from = r.nextLong();
     long to = r.nextLong();
     long term = r.nextLong() >>> 1;
@@ -85,7 +85,7 @@ class MessageCodecTest {
 
   @ParameterizedTest
   @EnumSource
-  void encodesAndDecodesEveryKind(Message.Kind kind) {
+  void encodesAndDecodesEveryKind(MessageCodec.Kind kind) {
     for (int i = 0; i < ROUNDS; i++) {
       Message message = message(kind, random);
       Bytes encoded = MessageCodec.encode(message);
@@ -96,7 +96,7 @@ class MessageCodecTest {
 
   @ParameterizedTest
   @EnumSource
-  void rejectsTruncatedAndLongerFrames(Message.Kind kind) {
+  void rejectsTruncatedAndLongerFrames(MessageCodec.Kind kind) {
     for (int i = 0; i < ROUNDS / 10; i++) {
       Bytes encoded = MessageCodec.encode(message(kind, random));
       for (int size = 0; size < encoded.size(); size++) {
@@ -110,14 +110,14 @@ class MessageCodecTest {
 
   @ParameterizedTest
   @EnumSource
-  void rejectsOtherVersionsAndUnknownKinds(Message.Kind kind) {
+  void rejectsOtherVersionsAndUnknownKinds(MessageCodec.Kind kind) {
     byte[] array = MessageCodec.encode(message(kind, random)).toArray();
     array[0] = 2;
     assertThatIllegalArgumentException()
         .isThrownBy(() -> MessageCodec.decode(Bytes.copyOf(array)))
         .withMessage("message of version 2, but this member supports 1");
     array[0] = MessageCodec.VERSION;
-    for (int code : new int[] {0, Message.Kind.values().length + 1, 255}) {
+    for (int code : new int[] {0, MessageCodec.Kind.values().length + 1, 255}) {
       array[1] = (byte) code;
       assertThatIllegalArgumentException()
           .isThrownBy(() -> MessageCodec.decode(Bytes.copyOf(array)))
@@ -131,7 +131,7 @@ class MessageCodecTest {
    */
   @ParameterizedTest
   @EnumSource
-  void decodesOrRejectsCorruptFrames(Message.Kind kind) {
+  void decodesOrRejectsCorruptFrames(MessageCodec.Kind kind) {
     for (int i = 0; i < ROUNDS / 10; i++) {
       byte[] array = MessageCodec.encode(message(kind, random)).toArray();
       for (int at = 2; at < array.length; at++) {
@@ -150,11 +150,11 @@ class MessageCodecTest {
 
   @ParameterizedTest
   @EnumSource(
-      value = Message.Kind.class,
+      value = MessageCodec.Kind.class,
       names = {"APPEND", "PROPOSE"})
-  void rejectsCountsAndLengthsBeyondTheFrame(Message.Kind kind) {
+  void rejectsCountsAndLengthsBeyondTheFrame(MessageCodec.Kind kind) {
     Message empty =
-        kind == Message.Kind.APPEND
+        kind == MessageCodec.Kind.APPEND
             ? new Message.Append(1, 2, 3, 4, 5, 6, List.of())
             : new Message.Propose(1, 2, 3, LogEntry.Kind.NORMAL, List.of());
     byte[] array = MessageCodec.encode(empty).toArray();
