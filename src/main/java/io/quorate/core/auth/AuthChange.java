@@ -7,7 +7,7 @@ import io.quorate.base.CodedEnum;
 
 /** A change of users, roles or authentication itself, as a log entry carries it. */
 public sealed interface AuthChange {
-  /** The kinds of changes; the log holds the codes, so they never change. */
+  /** The codes of the changes in the log, which never change. */
   enum Kind implements CodedEnum {
     ENABLE(1),
     DISABLE(2),
@@ -33,48 +33,20 @@ public sealed interface AuthChange {
     }
   }
 
-  /** The kind of this change. */
-  Kind kind();
-
   /** Refuses requests without a login from then on. */
-  record Enable() implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.ENABLE;
-    }
-  }
+  record Enable() implements AuthChange {}
 
   /** Permits everything to everybody from then on. */
-  record Disable() implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.DISABLE;
-    }
-  }
+  record Disable() implements AuthChange {}
 
   /** Adds a user without roles. */
-  record UserAdd(String user, User.Password password) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.USER_ADD;
-    }
-  }
+  record UserAdd(String user, User.Password password) implements AuthChange {}
 
   /** Deletes a user. */
-  record UserDelete(String user) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.USER_DELETE;
-    }
-  }
+  record UserDelete(String user) implements AuthChange {}
 
   /** Replaces the hash of a user's password; ignored for a user without one. */
   record UserChangePassword(String user, Bytes hash) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.USER_CHANGE_PASSWORD;
-    }
-
     /** Keeps the hash out of logs. */
     @Override
     public String toString() {
@@ -83,86 +55,46 @@ public sealed interface AuthChange {
   }
 
   /** Gives a role to a user. */
-  record UserGrantRole(String user, String role) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.USER_GRANT_ROLE;
-    }
-  }
+  record UserGrantRole(String user, String role) implements AuthChange {}
 
   /** Takes a role from a user. */
-  record UserRevokeRole(String user, String role) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.USER_REVOKE_ROLE;
-    }
-  }
+  record UserRevokeRole(String user, String role) implements AuthChange {}
 
   /** Adds a role without permissions. */
-  record RoleAdd(String role) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.ROLE_ADD;
-    }
-  }
+  record RoleAdd(String role) implements AuthChange {}
 
   /** Deletes a role, and takes it from all users. */
-  record RoleDelete(String role) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.ROLE_DELETE;
-    }
-  }
+  record RoleDelete(String role) implements AuthChange {}
 
   /** Adds a permission to a role, or changes the one for exactly the same range. */
-  record RoleGrantPermission(String role, Permission permission) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.ROLE_GRANT_PERMISSION;
-    }
-  }
+  record RoleGrantPermission(String role, Permission permission) implements AuthChange {}
 
   /** Takes the permission for exactly this range from a role. */
-  record RoleRevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {
-    @Override
-    public Kind kind() {
-      return Kind.ROLE_REVOKE_PERMISSION;
-    }
-  }
+  record RoleRevokePermission(String role, Bytes key, Bytes rangeEnd) implements AuthChange {}
 
   /** Writes this to {@code out}. */
   default void encode(ByteWriter out) {
-    out.put(kind().code());
-    switch (kind()) {
-      case ENABLE, DISABLE -> {
-        // They have no fields.
+    switch (this) {
+      case Enable _ -> out.put(Kind.ENABLE.code());
+      case Disable _ -> out.put(Kind.DISABLE.code());
+      case UserAdd(String user, User.Password password) -> {
+        out.put(Kind.USER_ADD.code()).putText(user);
+        out.put(password.disabled()).putBytes(password.hash());
       }
-      case USER_ADD -> {
-        UserAdd add = (UserAdd) this;
-        out.putText(add.user()).put(add.password().disabled()).putBytes(add.password().hash());
-      }
-      case USER_DELETE -> out.putText(((UserDelete) this).user());
-      case USER_CHANGE_PASSWORD -> {
-        UserChangePassword change = (UserChangePassword) this;
-        out.putText(change.user()).putBytes(change.hash());
-      }
-      case USER_GRANT_ROLE -> {
-        UserGrantRole grant = (UserGrantRole) this;
-        out.putText(grant.user()).putText(grant.role());
-      }
-      case USER_REVOKE_ROLE -> {
-        UserRevokeRole revoke = (UserRevokeRole) this;
-        out.putText(revoke.user()).putText(revoke.role());
-      }
-      case ROLE_ADD -> out.putText(((RoleAdd) this).role());
-      case ROLE_DELETE -> out.putText(((RoleDelete) this).role());
-      case ROLE_GRANT_PERMISSION -> {
-        RoleGrantPermission grant = (RoleGrantPermission) this;
-        grant.permission().encode(out.putText(grant.role()));
-      }
-      case ROLE_REVOKE_PERMISSION -> {
-        RoleRevokePermission revoke = (RoleRevokePermission) this;
-        out.putText(revoke.role()).putBytes(revoke.key()).putBytes(revoke.rangeEnd());
+      case UserDelete(String user) -> out.put(Kind.USER_DELETE.code()).putText(user);
+      case UserChangePassword(String user, Bytes hash) ->
+          out.put(Kind.USER_CHANGE_PASSWORD.code()).putText(user).putBytes(hash);
+      case UserGrantRole(String user, String role) ->
+          out.put(Kind.USER_GRANT_ROLE.code()).putText(user).putText(role);
+      case UserRevokeRole(String user, String role) ->
+          out.put(Kind.USER_REVOKE_ROLE.code()).putText(user).putText(role);
+      case RoleAdd(String role) -> out.put(Kind.ROLE_ADD.code()).putText(role);
+      case RoleDelete(String role) -> out.put(Kind.ROLE_DELETE.code()).putText(role);
+      case RoleGrantPermission(String role, Permission permission) ->
+          permission.encode(out.put(Kind.ROLE_GRANT_PERMISSION.code()).putText(role));
+      case RoleRevokePermission(String role, Bytes key, Bytes rangeEnd) -> {
+        out.put(Kind.ROLE_REVOKE_PERMISSION.code()).putText(role);
+        out.putBytes(key).putBytes(rangeEnd);
       }
     }
   }

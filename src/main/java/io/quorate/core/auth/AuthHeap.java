@@ -31,16 +31,19 @@ public final class AuthHeap {
 
   /** What {@code change} adds at most; 0 for a removal, and for a new password. */
   public static long addedBy(AuthChange change) {
-    return switch (change.kind()) {
-      case USER_ADD -> {
-        AuthChange.UserAdd add = (AuthChange.UserAdd) change;
-        yield named(add.user()) + hash(add.password().hash().size());
-      }
-      case USER_CHANGE_PASSWORD -> hash(((AuthChange.UserChangePassword) change).hash().size());
-      case USER_GRANT_ROLE -> grant(((AuthChange.UserGrantRole) change).role());
-      case ROLE_ADD -> named(((AuthChange.RoleAdd) change).role());
-      case ROLE_GRANT_PERMISSION -> of(((AuthChange.RoleGrantPermission) change).permission());
-      case ENABLE, DISABLE, USER_DELETE, USER_REVOKE_ROLE, ROLE_DELETE, ROLE_REVOKE_PERMISSION -> 0;
+    return switch (change) {
+      case AuthChange.UserAdd add -> named(add.user()) + hash(add.password().hash().size());
+      case AuthChange.UserChangePassword password -> hash(password.hash().size());
+      case AuthChange.UserGrantRole grant -> grant(grant.role());
+      case AuthChange.RoleAdd add -> named(add.role());
+      case AuthChange.RoleGrantPermission grant -> of(grant.permission());
+      case AuthChange.Enable _,
+          AuthChange.Disable _,
+          AuthChange.UserDelete _,
+          AuthChange.UserRevokeRole _,
+          AuthChange.RoleDelete _,
+          AuthChange.RoleRevokePermission _ ->
+          0;
     };
   }
 

@@ -172,21 +172,20 @@ public final class AuthState {
 
   /** The state after {@code change}; this one if there is nothing to change. */
   public AuthState after(AuthChange change) {
-    return switch (change.kind()) {
-      case ENABLE -> enable();
-      case DISABLE -> enabled ? new AuthState(false, revision + 1, users, roles) : this;
-      case USER_ADD -> addUser((AuthChange.UserAdd) change);
-      case USER_DELETE -> deleteUser(((AuthChange.UserDelete) change).user());
-      case USER_CHANGE_PASSWORD -> {
-        AuthChange.UserChangePassword password = (AuthChange.UserChangePassword) change;
-        yield with(existing(password.user()).withHash(password.hash()));
-      }
-      case USER_GRANT_ROLE -> grant((AuthChange.UserGrantRole) change);
-      case USER_REVOKE_ROLE -> revoke((AuthChange.UserRevokeRole) change);
-      case ROLE_ADD -> addRole(((AuthChange.RoleAdd) change).role());
-      case ROLE_DELETE -> deleteRole(((AuthChange.RoleDelete) change).role());
-      case ROLE_GRANT_PERMISSION -> grant((AuthChange.RoleGrantPermission) change);
-      case ROLE_REVOKE_PERMISSION -> revoke((AuthChange.RoleRevokePermission) change);
+    return switch (change) {
+      case AuthChange.Enable _ -> enable();
+      case AuthChange.Disable _ ->
+          enabled ? new AuthState(false, revision + 1, users, roles) : this;
+      case AuthChange.UserAdd add -> addUser(add);
+      case AuthChange.UserDelete delete -> deleteUser(delete.user());
+      case AuthChange.UserChangePassword password ->
+          with(existing(password.user()).withHash(password.hash()));
+      case AuthChange.UserGrantRole grant -> grant(grant);
+      case AuthChange.UserRevokeRole revoke -> revoke(revoke);
+      case AuthChange.RoleAdd add -> addRole(add.role());
+      case AuthChange.RoleDelete delete -> deleteRole(delete.role());
+      case AuthChange.RoleGrantPermission grant -> grant(grant);
+      case AuthChange.RoleRevokePermission revoke -> revoke(revoke);
     };
   }
 

@@ -7,28 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation on keys, alone or within a transaction. */
 public sealed interface KvOp {
-  /** Which of the operations this is. */
-  enum Kind implements CodedEnum {
-    RANGE(0),
-    PUT(1),
-    DELETE_RANGE(2),
-    TXN(3);
-
-    private final int code;
-
-    Kind(int code) {
-      this.code = code;
-    }
-
-    @Override
-    public int code() {
-      return code;
-    }
-  }
-
-  /** Which of the operations this is. */
-  Kind kind();
-
   /** The order of a range's pairs. */
   enum SortOrder implements CodedEnum {
     NONE(0),
@@ -153,11 +131,6 @@ public sealed interface KvOp {
     boolean endsAtLimit() {
       return limit > 0 && !bounds.any() && sort.order() == SortOrder.NONE;
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.RANGE;
-    }
   }
 
   /**
@@ -172,12 +145,7 @@ public sealed interface KvOp {
    */
   record Put(
       Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
-      implements KvOp {
-    @Override
-    public Kind kind() {
-      return Kind.PUT;
-    }
-  }
+      implements KvOp {}
 
   /**
    * Deletes keys.
@@ -185,12 +153,7 @@ public sealed interface KvOp {
    * @param keys which
    * @param prevKv whether to return the deleted pairs
    */
-  record DeleteRange(KeyRange keys, boolean prevKv) implements KvOp {
-    @Override
-    public Kind kind() {
-      return Kind.DELETE_RANGE;
-    }
-  }
+  record DeleteRange(KeyRange keys, boolean prevKv) implements KvOp {}
 
   /**
    * Executes one of two lists of operations, atomically.
@@ -209,13 +172,8 @@ public sealed interface KvOp {
 
     /** Whether both lists hold nothing but ranges; a nested transaction counts as a write. */
     public boolean isReadOnly() {
-      return success.stream().allMatch(op -> op.kind() == Kind.RANGE)
-          && failure.stream().allMatch(op -> op.kind() == Kind.RANGE);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.TXN;
+      return success.stream().allMatch(op -> op instanceof Range)
+          && failure.stream().allMatch(op -> op instanceof Range);
     }
   }
 

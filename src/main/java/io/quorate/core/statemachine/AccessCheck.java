@@ -33,10 +33,9 @@ public record AccessCheck(AuthState auth, @Nullable AuthInfo client) {
    * @param keysOfLease the keys that are attached to a lease
    */
   public void execute(KvOp op, KeysOfLease keysOfLease) {
-    switch (op.kind()) {
-      case RANGE -> read(((KvOp.Range) op).keys());
-      case PUT -> {
-        KvOp.Put put = (KvOp.Put) op;
+    switch (op) {
+      case KvOp.Range range -> read(range.keys());
+      case KvOp.Put put -> {
         KeyRange key = KeyRange.single(put.key());
         check(Permission.Type.WRITE, key);
         writeKeysOf(put.lease(), keysOfLease);
@@ -44,15 +43,13 @@ public record AccessCheck(AuthState auth, @Nullable AuthInfo client) {
           read(key);
         }
       }
-      case DELETE_RANGE -> {
-        KvOp.DeleteRange delete = (KvOp.DeleteRange) op;
+      case KvOp.DeleteRange delete -> {
         check(Permission.Type.WRITE, delete.keys());
         if (delete.prevKv()) {
           read(delete.keys());
         }
       }
-      case TXN -> {
-        KvOp.Txn txn = (KvOp.Txn) op;
+      case KvOp.Txn txn -> {
         txn.compares().forEach(compare -> read(compare.keys()));
         txn.success().forEach(each -> execute(each, keysOfLease));
         txn.failure().forEach(each -> execute(each, keysOfLease));

@@ -23,7 +23,7 @@ public final class CommandCodec {
   private static final int KEYSPACE = 0;
 
   /** Not {@code values()}, which makes a copy for each entry of the log. */
-  private static final StateMachineCommand.Kind[] KINDS = StateMachineCommand.Kind.values();
+  private static final Kind[] KINDS = Kind.values();
 
   /** The offset of the kind in a command without a client. */
   private static final int KIND_AT = 2 + Long.BYTES;
@@ -54,6 +54,66 @@ public final class CommandCodec {
     }
   }
 
+  /** The codes of the commands in the log, which never change. */
+  private enum Kind implements CodedEnum {
+    WRITE(1),
+    COMPACT(2),
+    LEASE_GRANT(3),
+    LEASE_REVOKE(4),
+    LEASE_CHECKPOINT(5),
+    ALARM(6),
+    PUBLISH(7),
+    AUTH(8, FormatVersions.DATA_DIR_WITH_USERS),
+    LOGIN(9, FormatVersions.DATA_DIR_WITH_USERS),
+    CLUSTER_VERSION(16, FormatVersions.DATA_DIR_WITH_USERS),
+    DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS),
+    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS),
+    TIME(19, FormatVersions.DATA_DIR_WITH_TIMES);
+
+    private final int code;
+    private final int dataDirVersion;
+
+    Kind(int code) {
+      this(code, FormatVersions.DATA_DIR);
+    }
+
+    /**
+     * @param dataDirVersion the version of the data directory that a log with such a command needs
+     */
+    Kind(int code, int dataDirVersion) {
+      this.code = code;
+      this.dataDirVersion = dataDirVersion;
+    }
+
+    int dataDirVersion() {
+      return dataDirVersion;
+    }
+
+    @Override
+    public int code() {
+      return code;
+    }
+  }
+
+  /** The codes of the operations on keys. */
+  private enum OpKind implements CodedEnum {
+    RANGE(0),
+    PUT(1),
+    DELETE_RANGE(2),
+    TXN(3);
+
+    private final int code;
+
+    OpKind(int code) {
+      this.code = code;
+    }
+
+    @Override
+    public int code() {
+      return code;
+    }
+  }
+
   private CommandCodec() {}
 
   private static int checksum(Bytes bytes) {
@@ -76,8 +136,7 @@ public final class CommandCodec {
     if (client != null) {
       out.putText(client.username()).putVarLong(client.revision());
     }
-    out.put(command.kind().code());
-    putBody(out, command);
+    putCommand(out, command);
     return out.toBytes();
   }
 
@@ -89,47 +148,42 @@ public final class CommandCodec {
     ByteWriter out = new ByteWriter(sizeHint(command));
     out.put(FormatVersions.COMMAND_WITH_REQUESTER).putVarLong(KEYSPACE).putLong(id);
     client.writeTo(out);
-    out.put(command.kind().code());
-    putBody(out, command);
+    putCommand(out, command);
     return out.toBytes();
   }
 
-  private static void putBody(ByteWriter out, StateMachineCommand command) {
-    switch (command.kind()) {
-      case WRITE -> putOp(out, ((StateMachineCommand.Write) command).op());
-      case COMPACT -> out.putVarLong(((StateMachineCommand.Compact) command).revision());
-      case LEASE_GRANT -> {
-        StateMachineCommand.LeaseGrant grant = (StateMachineCommand.LeaseGrant) command;
-        out.putLong(grant.id()).putVarLong(grant.ttl());
-      }
-      case LEASE_REVOKE -> out.putLong(((StateMachineCommand.LeaseRevoke) command).id());
-      case LEASE_CHECKPOINT -> {
-        List<StateMachineCommand.LeaseCheckpoints.RemainingTtl> leases =
-            ((StateMachineCommand.LeaseCheckpoints) command).checkpoints();
-        out.putVarLong(leases.size());
+  private static void putCommand(ByteWriter out, StateMachineCommand command) {
+    switch (command) {
+      case StateMachineCommand.Write write -> putOp(out.put(Kind.WRITE.code()), write.op());
+      case StateMachineCommand.Compact compact ->
+          out.put(Kind.COMPACT.code()).putVarLong(compact.revision());
+      case StateMachineCommand.LeaseGrant grant ->
+          out.put(Kind.LEASE_GRANT.code()).putLong(grant.id()).putVarLong(grant.ttl());
+      case StateMachineCommand.LeaseRevoke revoke ->
+          out.put(Kind.LEASE_REVOKE.code()).putLong(revoke.id());
+      case StateMachineCommand.LeaseCheckpoints(var leases) -> {
+        out.put(Kind.LEASE_CHECKPOINT.code()).putVarLong(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putVarLong(lease.seconds()));
       }
-      case ALARM -> {
-        StateMachineCommand.ChangeAlarm change = (StateMachineCommand.ChangeAlarm) command;
-        out.put(change.raise()).putLong(change.alarm().member()).put(change.alarm().type().code());
-        out.put(change.byQuota());
+      case StateMachineCommand.ChangeAlarm(boolean raise, Alarm alarm, boolean byQuota) -> {
+        out.put(Kind.ALARM.code());
+        out.put(raise).putLong(alarm.member()).put(alarm.type().code()).put(byQuota);
       }
-      case PUBLISH -> putMember(out, ((StateMachineCommand.Publish) command).member());
-      case FIRST_PUBLISH -> {
-        StateMachineCommand.FirstPublish first = (StateMachineCommand.FirstPublish) command;
-        putMember(out, first.member());
+      case StateMachineCommand.Publish publish ->
+          putMember(out.put(Kind.PUBLISH.code()), publish.member());
+      case StateMachineCommand.FirstPublish first -> {
+        putMember(out.put(Kind.FIRST_PUBLISH.code()), first.member());
         out.putLong(first.incarnation());
       }
-      case CLUSTER_VERSION ->
-          ((StateMachineCommand.SetClusterVersion) command).version().writeTo(out);
-      case DOWNGRADE ->
-          ClusterVersion.writeOptional(out, ((StateMachineCommand.SetDowngrade) command).target());
-      case TIME -> out.putVarLong(((StateMachineCommand.SetTime) command).unixSeconds());
-      case AUTH -> ((StateMachineCommand.ChangeAuth) command).change().encode(out);
-      case LOGIN -> {
-        StateMachineCommand.Login login = (StateMachineCommand.Login) command;
-        out.putText(login.user()).putText(login.tokenPrefix());
-      }
+      case StateMachineCommand.SetClusterVersion set ->
+          set.version().writeTo(out.put(Kind.CLUSTER_VERSION.code()));
+      case StateMachineCommand.SetDowngrade set ->
+          ClusterVersion.writeOptional(out.put(Kind.DOWNGRADE.code()), set.target());
+      case StateMachineCommand.SetTime set ->
+          out.put(Kind.TIME.code()).putVarLong(set.unixSeconds());
+      case StateMachineCommand.ChangeAuth auth -> auth.change().encode(out.put(Kind.AUTH.code()));
+      case StateMachineCommand.Login login ->
+          out.put(Kind.LOGIN.code()).putText(login.user()).putText(login.tokenPrefix());
     }
   }
 
@@ -144,8 +198,7 @@ public final class CommandCodec {
   /** The command in {@code bytes} if it grants or revokes a lease; others are not decoded. */
   public static @Nullable StateMachineCommand decodeIfOfLease(Bytes bytes) {
     int kind = clientKindOf(bytes);
-    return kind == StateMachineCommand.Kind.LEASE_GRANT.code()
-            || kind == StateMachineCommand.Kind.LEASE_REVOKE.code()
+    return kind == Kind.LEASE_GRANT.code() || kind == Kind.LEASE_REVOKE.code()
         ? decode(bytes).command()
         : null;
   }
@@ -153,8 +206,7 @@ public final class CommandCodec {
   /** Whether the command in {@code bytes} is of a kind that can make a revision. */
   public static boolean mayWriteKeys(Bytes bytes) {
     int kind = clientKindOf(bytes);
-    return kind == StateMachineCommand.Kind.WRITE.code()
-        || kind == StateMachineCommand.Kind.LEASE_REVOKE.code();
+    return kind == Kind.WRITE.code() || kind == Kind.LEASE_REVOKE.code();
   }
 
   /** The code of the kind of a command; 0 for one that names a requester. */
@@ -206,12 +258,12 @@ public final class CommandCodec {
         version == FormatVersions.COMMAND_WITH_REQUESTER
             ? Requester.Client.read(in)
             : Requester.MEMBER;
-    StateMachineCommand command = getBody(in);
+    StateMachineCommand command = getCommand(in);
     in.requireEnd("the command");
     return new DecodedCommand(id, client, requester, command, checksum(bytes));
   }
 
-  private static StateMachineCommand getBody(ByteReader in) {
+  private static StateMachineCommand getCommand(ByteReader in) {
     return switch (CodedEnum.ofCode(KINDS, in.get())) {
       case WRITE -> new StateMachineCommand.Write(getOp(in, 0));
       case COMPACT -> new StateMachineCommand.Compact(in.getVarLong());
@@ -259,23 +311,20 @@ public final class CommandCodec {
   }
 
   private static void putOp(ByteWriter out, KvOp op) {
-    out.put(op.kind().code());
-    switch (op.kind()) {
-      case RANGE -> putRange(out, (KvOp.Range) op);
-      case PUT -> {
-        KvOp.Put put = (KvOp.Put) op;
+    switch (op) {
+      case KvOp.Range range -> putRange(out.put(OpKind.RANGE.code()), range);
+      case KvOp.Put put -> {
+        out.put(OpKind.PUT.code());
         int flags =
             (put.prevKv() ? 1 : 0) | (put.ignoreValue() ? 2 : 0) | (put.ignoreLease() ? 4 : 0);
         out.putBytes(put.key()).putBytes(put.value()).putVarLong(put.lease()).put(flags);
       }
-      case DELETE_RANGE -> {
-        KvOp.DeleteRange delete = (KvOp.DeleteRange) op;
-        putKeys(out, delete.keys());
+      case KvOp.DeleteRange delete -> {
+        putKeys(out.put(OpKind.DELETE_RANGE.code()), delete.keys());
         out.put(delete.prevKv());
       }
-      case TXN -> {
-        KvOp.Txn txn = (KvOp.Txn) op;
-        out.putVarLong(txn.compares().size());
+      case KvOp.Txn txn -> {
+        out.put(OpKind.TXN.code()).putVarLong(txn.compares().size());
         txn.compares().forEach(compare -> putCompare(out, compare));
         out.putVarLong(txn.success().size());
         txn.success().forEach(each -> putOp(out, each));
@@ -289,7 +338,7 @@ public final class CommandCodec {
     if (depth > DEPTH_MAX) {
       throw new IllegalArgumentException("transactions nested deeper than " + DEPTH_MAX);
     }
-    return switch (CodedEnum.ofCode(KvOp.Kind.values(), in.get())) {
+    return switch (CodedEnum.ofCode(OpKind.values(), in.get())) {
       case RANGE -> getRange(in);
       case PUT -> {
         Bytes key = in.getBytes();

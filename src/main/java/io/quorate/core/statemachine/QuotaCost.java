@@ -18,13 +18,10 @@ public final class QuotaCost {
 
   /** The most bytes that {@code op} may need. */
   public static long of(KvOp op) {
-    return switch (op.kind()) {
-      case PUT -> {
-        KvOp.Put put = (KvOp.Put) op;
-        yield PUT_OVERHEAD_BYTES + (long) put.key().size() + put.value().size();
-      }
-      case TXN -> Math.max(sum(((KvOp.Txn) op).success()), sum(((KvOp.Txn) op).failure()));
-      case RANGE, DELETE_RANGE -> 0;
+    return switch (op) {
+      case KvOp.Put put -> PUT_OVERHEAD_BYTES + (long) put.key().size() + put.value().size();
+      case KvOp.Txn txn -> Math.max(sum(txn.success()), sum(txn.failure()));
+      case KvOp.Range _, KvOp.DeleteRange _ -> 0;
     };
   }
 

@@ -283,46 +283,34 @@ public final class StateMachine {
   }
 
   private Execution accept(StateMachineCommand command) {
-    return switch (command.kind()) {
-      case WRITE -> applier.write(((StateMachineCommand.Write) command).op());
-      case LEASE_REVOKE -> applier.revoke(((StateMachineCommand.LeaseRevoke) command).id());
-      default -> Execution.done(perform(command));
+    return switch (command) {
+      case StateMachineCommand.Write write -> applier.write(write.op());
+      case StateMachineCommand.LeaseRevoke revoke -> applier.revoke(revoke.id());
+      case StateMachineCommand.Compact compact ->
+          Execution.done(applier.compact(compact.revision()));
+      case StateMachineCommand.LeaseGrant grant ->
+          Execution.done(applier.grant(grant.id(), grant.ttl()));
+      case StateMachineCommand.LeaseCheckpoints leases -> Execution.done(checkpoint(leases));
+      case StateMachineCommand.ChangeAlarm alarm -> Execution.done(changeAlarm(alarm));
+      case StateMachineCommand.Publish publish -> Execution.done(publish(publish.member()));
+      case StateMachineCommand.FirstPublish first -> {
+        members.beginIncarnation(first.incarnation());
+        yield Execution.done(publish(first.member()));
+      }
+      case StateMachineCommand.SetClusterVersion set ->
+          Execution.done(change(versions.get().withCurrent(set.version())));
+      case StateMachineCommand.SetDowngrade set ->
+          Execution.done(change(versions.get().withDowngrade(set.target())));
+      case StateMachineCommand.SetTime set -> Execution.done(setTime(set.unixSeconds()));
+      case StateMachineCommand.ChangeAuth change -> Execution.done(changeAuth(change.change()));
+      case StateMachineCommand.Login login -> Execution.done(login(login));
     };
   }
 
-  /** Executes a command that writes no keys. */
-  private CommandResponse perform(StateMachineCommand command) {
-    return switch (command.kind()) {
-      case WRITE, LEASE_REVOKE -> throw new IllegalArgumentException("a command that writes keys");
-      case COMPACT -> applier.compact(((StateMachineCommand.Compact) command).revision());
-      case LEASE_GRANT -> {
-        StateMachineCommand.LeaseGrant grant = (StateMachineCommand.LeaseGrant) command;
-        yield applier.grant(grant.id(), grant.ttl());
-      }
-      case LEASE_CHECKPOINT -> checkpoint((StateMachineCommand.LeaseCheckpoints) command);
-      case ALARM -> changeAlarm((StateMachineCommand.ChangeAlarm) command);
-      case PUBLISH -> publish(((StateMachineCommand.Publish) command).member());
-      case FIRST_PUBLISH -> {
-        StateMachineCommand.FirstPublish first = (StateMachineCommand.FirstPublish) command;
-        members.beginIncarnation(first.incarnation());
-        yield publish(first.member());
-      }
-      case CLUSTER_VERSION ->
-          change(
-              versions
-                  .get()
-                  .withCurrent(((StateMachineCommand.SetClusterVersion) command).version()));
-      case DOWNGRADE ->
-          change(
-              versions.get().withDowngrade(((StateMachineCommand.SetDowngrade) command).target()));
-      case TIME -> {
-        RevisionTimes.stamp(store, ((StateMachineCommand.SetTime) command).unixSeconds());
-        hasTimes = true;
-        yield new CommandResponse.Done(store.revision());
-      }
-      case AUTH -> changeAuth(((StateMachineCommand.ChangeAuth) command).change());
-      case LOGIN -> login((StateMachineCommand.Login) command);
-    };
+  private CommandResponse setTime(long unixSeconds) {
+    RevisionTimes.stamp(store, unixSeconds);
+    hasTimes = true;
+    return new CommandResponse.Done(store.revision());
   }
 
   private CommandResponse changeAuth(AuthChange change) {

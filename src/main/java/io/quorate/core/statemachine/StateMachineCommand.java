@@ -1,8 +1,6 @@
 package io.quorate.core.statemachine;
 
 import io.quorate.base.Check;
-import io.quorate.base.CodedEnum;
-import io.quorate.base.FormatVersions;
 import io.quorate.base.Incarnation;
 import io.quorate.core.auth.AuthChange;
 import io.quorate.core.mvcc.KvOp;
@@ -11,81 +9,17 @@ import java.util.Optional;
 
 /** A command to the state machine, as a log entry carries it. */
 public sealed interface StateMachineCommand {
-  /** The kinds of commands; the log holds the codes, so they never change. */
-  enum Kind implements CodedEnum {
-    WRITE(1),
-    COMPACT(2),
-    LEASE_GRANT(3),
-    LEASE_REVOKE(4),
-    LEASE_CHECKPOINT(5),
-    ALARM(6),
-    PUBLISH(7),
-    AUTH(8, FormatVersions.DATA_DIR_WITH_USERS),
-    LOGIN(9, FormatVersions.DATA_DIR_WITH_USERS),
-    CLUSTER_VERSION(16, FormatVersions.DATA_DIR_WITH_USERS),
-    DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS),
-    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS),
-    TIME(19, FormatVersions.DATA_DIR_WITH_TIMES);
-
-    private final int code;
-    private final int dataDirVersion;
-
-    Kind(int code) {
-      this(code, FormatVersions.DATA_DIR);
-    }
-
-    /**
-     * @param dataDirVersion the version of the data directory that a log with such a command needs
-     */
-    Kind(int code, int dataDirVersion) {
-      this.code = code;
-      this.dataDirVersion = dataDirVersion;
-    }
-
-    int dataDirVersion() {
-      return dataDirVersion;
-    }
-
-    @Override
-    public int code() {
-      return code;
-    }
-  }
-
-  /** The kind of this command. */
-  Kind kind();
-
   /** Executes {@code op}, which is not a range. */
-  record Write(KvOp op) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.WRITE;
-    }
-  }
+  record Write(KvOp op) implements StateMachineCommand {}
 
   /** Compacts the history below {@code revision}. */
-  record Compact(long revision) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.COMPACT;
-    }
-  }
+  record Compact(long revision) implements StateMachineCommand {}
 
   /** Grants lease {@code id} with a TTL of {@code ttl} seconds. */
-  record LeaseGrant(long id, long ttl) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.LEASE_GRANT;
-    }
-  }
+  record LeaseGrant(long id, long ttl) implements StateMachineCommand {}
 
   /** Revokes lease {@code id} and deletes its keys. */
-  record LeaseRevoke(long id) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.LEASE_REVOKE;
-    }
-  }
+  record LeaseRevoke(long id) implements StateMachineCommand {}
 
   /**
    * Replicates the remaining TTL of leases, so that a new leader does not give them their full TTL
@@ -98,11 +32,6 @@ public sealed interface StateMachineCommand {
     /** Copies the list. */
     public LeaseCheckpoints {
       checkpoints = List.copyOf(checkpoints);
-    }
-
-    @Override
-    public Kind kind() {
-      return Kind.LEASE_CHECKPOINT;
     }
   }
 
@@ -129,62 +58,27 @@ public sealed interface StateMachineCommand {
     public static ChangeAlarm byQuota(boolean raise, long member) {
       return new ChangeAlarm(raise, new Alarm(member, Alarm.Type.NOSPACE), true);
     }
-
-    @Override
-    public Kind kind() {
-      return Kind.ALARM;
-    }
   }
 
   /**
    * Publishes the name and client URLs of a member; the first such entry makes it a started member.
    */
-  record Publish(ClusterMember member) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.PUBLISH;
-    }
-  }
+  record Publish(ClusterMember member) implements StateMachineCommand {}
 
   /** Like {@link Publish}, and gives the cluster its {@link Incarnation} unless it has one. */
-  record FirstPublish(ClusterMember member, long incarnation) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.FIRST_PUBLISH;
-    }
-  }
+  record FirstPublish(ClusterMember member, long incarnation) implements StateMachineCommand {}
 
   /** Gives the following revisions a time, in seconds since 1970. */
-  record SetTime(long unixSeconds) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.TIME;
-    }
-  }
+  record SetTime(long unixSeconds) implements StateMachineCommand {}
 
   /** Changes the version that all members use. */
-  record SetClusterVersion(ClusterVersion version) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.CLUSTER_VERSION;
-    }
-  }
+  record SetClusterVersion(ClusterVersion version) implements StateMachineCommand {}
 
   /** Begins a downgrade to {@code target}, or ends the one under way if there is no target. */
-  record SetDowngrade(Optional<ClusterVersion> target) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.DOWNGRADE;
-    }
-  }
+  record SetDowngrade(Optional<ClusterVersion> target) implements StateMachineCommand {}
 
   /** Changes users, roles or authentication. */
-  record ChangeAuth(AuthChange change) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.AUTH;
-    }
-  }
+  record ChangeAuth(AuthChange change) implements StateMachineCommand {}
 
   /**
    * Logs a user in whose password was compared.
@@ -194,11 +88,6 @@ public sealed interface StateMachineCommand {
    *     proves itself
    */
   record Login(String user, String tokenPrefix) implements StateMachineCommand {
-    @Override
-    public Kind kind() {
-      return Kind.LOGIN;
-    }
-
     /** Keeps the token out of logs. */
     @Override
     public String toString() {

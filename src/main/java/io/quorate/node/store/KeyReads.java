@@ -89,17 +89,15 @@ public final class KeyReads {
 
   /** Of a range, only the first key. */
   private static Stream<Bytes> keysOf(KvOp op) {
-    return switch (op.kind()) {
-      case PUT -> Stream.of(((KvOp.Put) op).key());
-      case RANGE -> Stream.of(((KvOp.Range) op).keys().from());
-      case DELETE_RANGE -> Stream.of(((KvOp.DeleteRange) op).keys().from());
-      case TXN -> {
-        KvOp.Txn txn = (KvOp.Txn) op;
-        yield Stream.concat(
-            txn.compares().stream().map(compare -> compare.keys().from()),
-            Stream.concat(txn.success().stream(), txn.failure().stream())
-                .flatMap(KeyReads::keysOf));
-      }
+    return switch (op) {
+      case KvOp.Put put -> Stream.of(put.key());
+      case KvOp.Range range -> Stream.of(range.keys().from());
+      case KvOp.DeleteRange delete -> Stream.of(delete.keys().from());
+      case KvOp.Txn txn ->
+          Stream.concat(
+              txn.compares().stream().map(compare -> compare.keys().from()),
+              Stream.concat(txn.success().stream(), txn.failure().stream())
+                  .flatMap(KeyReads::keysOf));
     };
   }
 

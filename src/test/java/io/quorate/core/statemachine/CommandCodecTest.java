@@ -165,8 +165,8 @@ class CommandCodecTest {
 
   @Test
   void coversEveryKindOfCommand() {
-    assertThat(all().values().stream().map(StateMachineCommand::kind))
-        .contains(StateMachineCommand.Kind.values());
+    assertThat(all().values().stream().<Class<?>>map(Object::getClass))
+        .contains(StateMachineCommand.class.getPermittedSubclasses());
   }
 
   /** The log outlives the program: the bytes in this file must stay readable forever. */
