@@ -97,30 +97,28 @@ final class EtcdRequests {
                   case LESS -> CompareResult.LESS;
                   case NOT_EQUAL -> CompareResult.NOT_EQUAL;
                 });
-    if (compare instanceof Compare.OfNumber of) {
-      switch (of.field()) {
-        case VERSION -> message.setTarget(CompareTarget.VERSION).setVersion(of.number());
-        case CREATE_REVISION ->
-            message.setTarget(CompareTarget.CREATE).setCreateRevision(of.number());
-        case MOD_REVISION -> message.setTarget(CompareTarget.MOD).setModRevision(of.number());
-        case LEASE -> message.setTarget(CompareTarget.LEASE).setLease(of.number());
+    switch (compare) {
+      case Compare.OfNumber of -> {
+        switch (of.field()) {
+          case VERSION -> message.setTarget(CompareTarget.VERSION).setVersion(of.number());
+          case CREATE_REVISION ->
+              message.setTarget(CompareTarget.CREATE).setCreateRevision(of.number());
+          case MOD_REVISION -> message.setTarget(CompareTarget.MOD).setModRevision(of.number());
+          case LEASE -> message.setTarget(CompareTarget.LEASE).setLease(of.number());
+        }
       }
-    } else if (compare instanceof Compare.OfValue of) {
-      message.setTarget(CompareTarget.VALUE).setValue(bytes(of.value()));
+      case Compare.OfValue of -> message.setTarget(CompareTarget.VALUE).setValue(bytes(of.value()));
     }
     return message.build();
   }
 
   private static RequestOp op(Op op) {
     RequestOp.Builder message = RequestOp.newBuilder();
-    if (op instanceof Range range) {
-      message.setRequestRange(range(range));
-    } else if (op instanceof Put put) {
-      message.setRequestPut(put(put));
-    } else if (op instanceof Delete delete) {
-      message.setRequestDeleteRange(delete(delete));
-    } else {
-      message.setRequestTxn(txn((Txn) op));
+    switch (op) {
+      case Range range -> message.setRequestRange(range(range));
+      case Put put -> message.setRequestPut(put(put));
+      case Delete delete -> message.setRequestDeleteRange(delete(delete));
+      case Txn txn -> message.setRequestTxn(txn(txn));
     }
     return message.build();
   }

@@ -82,20 +82,19 @@ record Namespace(Bytes prefix) {
 
   private Compare add(Compare compare) {
     Interval keys = add(compare.keys());
-    return compare instanceof Compare.OfNumber of
-        ? new Compare.OfNumber(keys, of.field(), of.is(), of.number())
-        : new Compare.OfValue(keys, compare.is(), ((Compare.OfValue) compare).value());
+    return switch (compare) {
+      case Compare.OfNumber of -> new Compare.OfNumber(keys, of.field(), of.is(), of.number());
+      case Compare.OfValue of -> new Compare.OfValue(keys, of.is(), of.value());
+    };
   }
 
   private Op addToOp(Op op) {
-    if (op instanceof Range range) {
-      return add(range);
-    } else if (op instanceof Put put) {
-      return add(put);
-    } else if (op instanceof Delete delete) {
-      return add(delete);
-    }
-    return add((Txn) op);
+    return switch (op) {
+      case Range range -> add(range);
+      case Put put -> add(put);
+      case Delete delete -> add(delete);
+      case Txn txn -> add(txn);
+    };
   }
 
   // Results.
@@ -151,27 +150,28 @@ record Namespace(Bytes prefix) {
   }
 
   private OpResult remove(OpResult result) {
-    if (result instanceof RangeResult range) {
-      return new RangeResult(range.revision(), remove(range.kvs()), range.count(), range.more());
-    } else if (result instanceof PutResult put) {
-      return new PutResult(put.revision(), remove(put.previous()));
-    } else if (result instanceof DeleteResult delete) {
-      return new DeleteResult(delete.revision(), delete.deleted(), remove(delete.previous()));
-    }
-    TxnResult txn = (TxnResult) result;
-    return new TxnResult(
-        txn.revision(), txn.succeeded(), txn.results().stream().map(this::remove).toList());
+    return switch (result) {
+      case RangeResult range ->
+          new RangeResult(range.revision(), remove(range.kvs()), range.count(), range.more());
+      case PutResult put -> new PutResult(put.revision(), remove(put.previous()));
+      case DeleteResult delete ->
+          new DeleteResult(delete.revision(), delete.deleted(), remove(delete.previous()));
+      case TxnResult txn ->
+          new TxnResult(
+              txn.revision(), txn.succeeded(), txn.results().stream().map(this::remove).toList());
+    };
   }
 
   private WatchSignal remove(WatchSignal signal) {
-    if (signal instanceof WatchSignal.Listing part) {
-      return new WatchSignal.Listing(
-          part.revision(), remove(part.kvs()), part.isFirst(), part.isLast());
-    } else if (signal instanceof WatchSignal.Changes changes) {
-      return new WatchSignal.Changes(
-          changes.revision(), changes.changes().stream().map(this::remove).toList());
-    }
-    return signal;
+    return switch (signal) {
+      case WatchSignal.Listing part ->
+          new WatchSignal.Listing(
+              part.revision(), remove(part.kvs()), part.isFirst(), part.isLast());
+      case WatchSignal.Changes changes ->
+          new WatchSignal.Changes(
+              changes.revision(), changes.changes().stream().map(this::remove).toList());
+      case WatchSignal.Bookmark _, WatchSignal.Resync _ -> signal;
+    };
   }
 
   private Change remove(Change change) {

@@ -46,19 +46,18 @@ record ChangeFanout(
   }
 
   private void tell(StateChange change) {
-    if (change instanceof StateChange.LeaseGranted granted) {
-      leases.tell(new LeaseActor.Granted(granted.id(), granted.ttl()));
-    } else if (change instanceof StateChange.LeaseRevoked revoked) {
-      leases.tell(new LeaseActor.Revoked(revoked.id()));
-    } else if (change instanceof StateChange.LeaseCheckpointed checkpointed) {
-      leases.tell(new LeaseActor.Checkpointed(checkpointed.id(), checkpointed.remainingTtl()));
-    } else if (change instanceof StateChange.Compacted compacted) {
-      hashes.compactionStarted(compacted.revision());
-      watches.compacted(compacted.revision());
-    } else if (change instanceof StateChange.AuthChanged changed) {
-      auth.changed(changed);
-    } else if (change instanceof StateChange.LoggedIn login) {
-      auth.loggedIn(login);
+    switch (change) {
+      case StateChange.LeaseGranted granted ->
+          leases.tell(new LeaseActor.Granted(granted.id(), granted.ttl()));
+      case StateChange.LeaseRevoked revoked -> leases.tell(new LeaseActor.Revoked(revoked.id()));
+      case StateChange.LeaseCheckpointed checkpointed ->
+          leases.tell(new LeaseActor.Checkpointed(checkpointed.id(), checkpointed.remainingTtl()));
+      case StateChange.Compacted compacted -> {
+        hashes.compactionStarted(compacted.revision());
+        watches.compacted(compacted.revision());
+      }
+      case StateChange.AuthChanged changed -> auth.changed(changed);
+      case StateChange.LoggedIn login -> auth.loggedIn(login);
     }
   }
 

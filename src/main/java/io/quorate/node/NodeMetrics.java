@@ -151,14 +151,11 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
   }
 
   private void countWithin(KvOpResult result) {
-    if (result instanceof KvOpResult.Put) {
-      puts.increment();
-    } else if (result instanceof KvOpResult.DeleteRange) {
-      deletes.increment();
-    } else if (result instanceof KvOpResult.Range) {
-      ranges.increment();
-    } else if (result instanceof KvOpResult.Txn nested) {
-      nested.results().forEach(this::countWithin);
+    switch (result) {
+      case KvOpResult.Put _ -> puts.increment();
+      case KvOpResult.DeleteRange _ -> deletes.increment();
+      case KvOpResult.Range _ -> ranges.increment();
+      case KvOpResult.Txn nested -> nested.results().forEach(this::countWithin);
     }
   }
 

@@ -44,46 +44,54 @@ record BootstrappedMember(
       MemberStarter.Request request, Optional<StatefulSetApi> api, MembersClient peers)
       throws StartException {
     boolean replaceLost = request.config().membership().replaceLost();
-    if (request.startMode() instanceof StartMode.ExistingCluster join) {
-      return initializeJoined(request, ClusterJoin.join(join, replaceLost, peers, request.stop()));
-    }
-    DataDir.Owner owner;
-    if (request.startMode() instanceof StartMode.StatefulSetPod pod) {
-      BootstrapResult result =
-          new PodBootstrap(pod, api.orElseThrow(), peers, request.stop()).bootstrap();
-      if (result instanceof ClusterJoin.JoinedMember joined) {
-        return initializeJoined(request, joined);
+    return switch (request.startMode()) {
+      case StartMode.Restart restart -> {
+        if (forcesNew(request)) {
+          ForcedStart.prepare(request, restart.owner());
+        }
+        yield of(request, restart.owner());
       }
-      owner = ((BootstrapResult.NewClusterMember) result).owner();
-      request.dataDir().initialize(owner);
-    } else if (!(request.startMode() instanceof StartMode.Restart)) {
-      owner = newOwner(request);
-      Optional<ClusterJoin.JoinedMember> replaced =
-          ClusterJoin.replaceIfBootstrapped(owner, replaceLost, peers);
-      if (replaced.isPresent()) {
-        return initializeJoined(request, replaced.get());
+      case StartMode.NewCluster cluster -> initializeOrReplace(request, cluster.owner(), peers);
+      case StartMode.Founder founder -> {
+        DataDir.Owner owner =
+            new RegistryBootstrap(
+                    founder.registry(), founder.self(), founder.peerUrls(), request.stop())
+                .join();
+        yield initializeOrReplace(request, owner, peers);
       }
-      request.dataDir().initialize(owner);
-    } else {
-      owner = ((StartMode.Restart) request.startMode()).owner();
-      if (forcesNew(request)) {
-        ForcedStart.prepare(request, owner);
-      }
-    }
+      case StartMode.ExistingCluster join ->
+          initializeJoined(request, ClusterJoin.join(join, replaceLost, peers, request.stop()));
+      case StartMode.StatefulSetPod pod ->
+          switch (new PodBootstrap(pod, api.orElseThrow(), peers, request.stop()).bootstrap()) {
+            case ClusterJoin.JoinedMember joined -> initializeJoined(request, joined);
+            case BootstrapResult.NewClusterMember member -> initialize(request, member.owner());
+          };
+    };
+  }
+
+  /** Becomes {@code owner} in a new cluster, unless the cluster has bootstrapped it already. */
+  private static BootstrappedMember initializeOrReplace(
+      MemberStarter.Request request, DataDir.Owner owner, MembersClient peers)
+      throws StartException {
+    boolean replaceLost = request.config().membership().replaceLost();
+    Optional<ClusterJoin.JoinedMember> replaced =
+        ClusterJoin.replaceIfBootstrapped(owner, replaceLost, peers);
+    return replaced.isPresent()
+        ? initializeJoined(request, replaced.get())
+        : initialize(request, owner);
+  }
+
+  private static BootstrappedMember initialize(MemberStarter.Request request, DataDir.Owner owner)
+      throws StartException {
+    request.dataDir().initialize(owner);
+    return of(request, owner);
+  }
+
+  private static BootstrappedMember of(MemberStarter.Request request, DataDir.Owner owner) {
     List<ClusterMember> initial =
         owner.initialMembers().stream().map(MemberIdentity.InitialMember::toMember).toList();
     boolean isInitial = initial.stream().anyMatch(m -> m.id() == owner.identity().memberId());
     return new BootstrappedMember(owner.identity(), initial, !isInitial, forcesNew(request));
-  }
-
-  /** The identity of a member of a new cluster. */
-  private static DataDir.Owner newOwner(MemberStarter.Request request) throws StartException {
-    if (request.startMode() instanceof StartMode.Founder founder) {
-      return new RegistryBootstrap(
-              founder.registry(), founder.self(), founder.peerUrls(), request.stop())
-          .join();
-    }
-    return ((StartMode.NewCluster) request.startMode()).owner();
   }
 
   private static boolean forcesNew(MemberStarter.Request request) {

@@ -120,18 +120,20 @@ public final class SerialOrder implements Checker {
     }
 
     private Optional<Violation> step(Step step, Reply.Result result) {
-      if (step instanceof Step.Read read) {
-        return row(read.key(), result.rows().stream().findFirst());
-      }
-      if (step instanceof Step.Range range) {
-        return range(range.prefix(), result.rows());
-      }
-      if (step instanceof Step.Write write) {
-        ownWrites.put(
-            write.key(), Optional.of(new Change(Optional.of(write.value()), 0, 0, operation)));
-        return Optional.empty();
-      }
-      String key = ((Step.Delete) step).key();
+      return switch (step) {
+        case Step.Read read -> row(read.key(), result.rows().stream().findFirst());
+        case Step.Range range -> range(range.prefix(), result.rows());
+        case Step.Write write -> {
+          ownWrites.put(
+              write.key(), Optional.of(new Change(Optional.of(write.value()), 0, 0, operation)));
+          yield Optional.empty();
+        }
+        case Step.Delete delete -> delete(delete.key(), result);
+        case Step.Generated call -> throw new IllegalArgumentException("cannot replay " + call);
+      };
+    }
+
+    private Optional<Violation> delete(String key, Reply.Result result) {
       boolean wasThere = value(key).isPresent();
       if (wasThere != result.count() > 0 && !(wasThere && mayBeRemoved(key))) {
         return Optional.of(

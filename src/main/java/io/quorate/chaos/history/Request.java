@@ -45,8 +45,10 @@ public record Request(
   }
 
   private static boolean reads(Step step) {
-    return step instanceof Step.Read
-        || step instanceof Step.Range
-        || (step instanceof Step.Generated call && !call.mayWrite());
+    return switch (step) {
+      case Step.Read _, Step.Range _ -> true;
+      case Step.Write _, Step.Delete _ -> false;
+      case Step.Generated call -> !call.mayWrite();
+    };
   }
 }

@@ -65,10 +65,11 @@ public final class Register implements Model<Optional<String>> {
   }
 
   private static Optional<String> run(Step step, Optional<String> state) {
-    if (step instanceof Step.Write write) {
-      return Optional.of(write.value());
-    }
-    return step instanceof Step.Delete ? Optional.empty() : state;
+    return switch (step) {
+      case Step.Write write -> Optional.of(write.value());
+      case Step.Delete _ -> Optional.empty();
+      case Step.Read _, Step.Range _, Step.Generated _ -> state;
+    };
   }
 
   private static boolean fits(Step step, Optional<String> state, Reply.Result result) {
@@ -126,12 +127,11 @@ public final class Register implements Model<Optional<String>> {
   }
 
   private static Optional<String> key(Step step) {
-    if (step instanceof Step.Read read) {
-      return Optional.of(read.key());
-    }
-    if (step instanceof Step.Write write) {
-      return Optional.of(write.key());
-    }
-    return step instanceof Step.Delete delete ? Optional.of(delete.key()) : Optional.empty();
+    return switch (step) {
+      case Step.Read read -> Optional.of(read.key());
+      case Step.Write write -> Optional.of(write.key());
+      case Step.Delete delete -> Optional.of(delete.key());
+      case Step.Range _, Step.Generated _ -> Optional.empty();
+    };
   }
 }

@@ -23,153 +23,99 @@ final class FactText {
 
   /** Describes a fact without its time and its client. */
   static String describe(Fact fact) {
-    if (fact instanceof Fact.Operation operation) {
-      return asked(operation) + " → " + answered(operation);
-    }
-    if (fact instanceof Fact.WatchOpened opened) {
-      String from = opened.from() == 0 ? "now" : "rev " + opened.from();
-      return "watch " + truncated(opened.prefix()) + "* from " + from;
-    }
-    if (fact instanceof Fact.WatchMessage message) {
-      String events = message.events().isEmpty() ? "bookmark" : events(message.events());
-      return "rev " + message.revision() + ": " + events;
-    }
-    if (fact instanceof Fact.WatchEnded ended) {
-      String compacted = ended.compacted() == 0 ? "" : ", compacted at rev " + ended.compacted();
-      return "watch ended: " + truncated(ended.why()) + compacted;
-    }
-    return describeRecipe(fact);
+    return switch (fact) {
+      case Fact.Operation operation -> asked(operation) + " → " + answered(operation);
+      case Fact.WatchOpened opened -> {
+        String from = opened.from() == 0 ? "now" : "rev " + opened.from();
+        yield "watch " + truncated(opened.prefix()) + "* from " + from;
+      }
+      case Fact.WatchMessage message -> {
+        String events = message.events().isEmpty() ? "bookmark" : events(message.events());
+        yield "rev " + message.revision() + ": " + events;
+      }
+      case Fact.WatchEnded ended -> {
+        String compacted = ended.compacted() == 0 ? "" : ", compacted at rev " + ended.compacted();
+        yield "watch ended: " + truncated(ended.why()) + compacted;
+      }
+      case Fact.LeaseUpdate lease -> lease(lease);
+      case Fact.LockUpdate lock ->
+          (lock.isHeld() ? "holds " : "gives up ")
+              + truncated(lock.lock())
+              + ", fence "
+              + lock.fence();
+      case Fact.LockShared shared -> {
+        int most = shared.holdersMax();
+        String how = most == Integer.MAX_VALUE ? "as a reader" : "with " + most + " permits";
+        yield "shares " + truncated(shared.lock()) + " " + how + ", fence " + shared.fence();
+      }
+      case Fact.Eviction eviction -> {
+        String what = eviction.isDone() ? "was evicted from " : "is about to be evicted from ";
+        yield what + truncated(eviction.lock()) + ", fence " + eviction.fence();
+      }
+      case Fact.Presence presence -> {
+        String what = presence.isWanted() ? "keeps " : "has closed ";
+        yield what + truncated(presence.prefix()) + "* = " + truncated(presence.value());
+      }
+      case Fact.Fault fault -> fault(fault);
+      case Fact.Leader leader -> {
+        String who = leader.leader().isEmpty() ? "nobody" : truncated(leader.leader());
+        yield "takes " + who + " for the leader of term " + leader.term();
+      }
+      case Fact.Hash hash ->
+          String.format(
+              Locale.ROOT,
+              "hash %08x at rev %d, compacted at rev %d",
+              hash.hash(),
+              hash.revision(),
+              hash.compacted());
+      case Fact.State state -> "at the end, rev " + state.revision() + ": " + rows(state.rows());
+      case Fact.Checked checked ->
+          checked.violation().isEmpty()
+              ? "checked: " + truncated(checked.promise())
+              : truncated(checked.violation());
+      case Fact.LogRead read ->
+          read.quarantine().isEmpty() ? "logs no quarantine" : truncated(read.quarantine());
+      case Fact.ErrorLogged error -> truncated(error.line());
+      case Fact.Run run -> "run against " + truncated(run.target());
+      case Fact.End end ->
+          end.isComplete() ? "the end" : "the end, not complete: " + truncated(end.why());
+    };
   }
 
-  private static String describeRecipe(Fact fact) {
-    if (fact instanceof Fact.LeaseUpdate lease) {
-      String ttl = lease.ttlNanos() == 0 ? "" : " for " + ReportText.duration(lease.ttlNanos());
-      String what = lease.what().name().toLowerCase(Locale.ROOT);
-      return "lease "
-          + Long.toHexString(lease.lease())
-          + " "
-          + what
-          + ttl
-          + ", key "
-          + truncated(lease.key());
-    }
-    if (fact instanceof Fact.LockUpdate lock) {
-      return (lock.isHeld() ? "holds " : "gives up ")
-          + truncated(lock.lock())
-          + ", fence "
-          + lock.fence();
-    }
-    if (fact instanceof Fact.LockShared shared) {
-      int most = shared.holdersMax();
-      String how = most == Integer.MAX_VALUE ? "as a reader" : "with " + most + " permits";
-      return "shares " + truncated(shared.lock()) + " " + how + ", fence " + shared.fence();
-    }
-    if (fact instanceof Fact.Eviction eviction) {
-      return (eviction.isDone() ? "was evicted from " : "is about to be evicted from ")
-          + truncated(eviction.lock())
-          + ", fence "
-          + eviction.fence();
-    }
-    if (fact instanceof Fact.Presence presence) {
-      return (presence.isWanted() ? "keeps " : "has closed ")
-          + truncated(presence.prefix())
-          + "* = "
-          + truncated(presence.value());
-    }
-    return describeOther(fact);
+  private static String lease(Fact.LeaseUpdate lease) {
+    String ttl = lease.ttlNanos() == 0 ? "" : " for " + ReportText.duration(lease.ttlNanos());
+    String what = lease.what().name().toLowerCase(Locale.ROOT);
+    String id = Long.toHexString(lease.lease());
+    return "lease " + id + " " + what + ttl + ", key " + truncated(lease.key());
   }
 
-  private static String describeOther(Fact fact) {
-    if (fact instanceof Fact.Fault fault) {
-      String proof = fault.isProven() ? "proven: " : "not proven: ";
-      return truncated(fault.kind())
-          + " at "
-          + truncated(String.join(", ", fault.targets()))
-          + "; "
-          + proof
-          + truncated(fault.evidence());
-    }
-    if (fact instanceof Fact.Leader leader) {
-      String who = leader.leader().isEmpty() ? "nobody" : truncated(leader.leader());
-      return "takes " + who + " for the leader of term " + leader.term();
-    }
-    if (fact instanceof Fact.Hash hash) {
-      return String.format(
-          Locale.ROOT,
-          "hash %08x at rev %d, compacted at rev %d",
-          hash.hash(),
-          hash.revision(),
-          hash.compacted());
-    }
-    if (fact instanceof Fact.State state) {
-      return "at the end, rev " + state.revision() + ": " + rows(state.rows());
-    }
-    if (fact instanceof Fact.Checked checked) {
-      return checked.violation().isEmpty()
-          ? "checked: " + truncated(checked.promise())
-          : truncated(checked.violation());
-    }
-    if (fact instanceof Fact.LogRead read) {
-      return read.quarantine().isEmpty() ? "logs no quarantine" : truncated(read.quarantine());
-    }
-    if (fact instanceof Fact.ErrorLogged error) {
-      return truncated(error.line());
-    }
-    if (fact instanceof Fact.Run run) {
-      return "run against " + truncated(run.target());
-    }
-    Fact.End end = (Fact.End) fact;
-    return end.isComplete() ? "the end" : "the end, not complete: " + truncated(end.why());
+  private static String fault(Fact.Fault fault) {
+    String targets = truncated(String.join(", ", fault.targets()));
+    String proof = fault.isProven() ? "proven: " : "not proven: ";
+    return truncated(fault.kind()) + " at " + targets + "; " + proof + truncated(fault.evidence());
   }
 
   /** Returns the client, watcher or member of a fact, which is its lane in the diagram. */
   static String lane(Fact fact) {
-    if (fact instanceof Fact.Operation operation) {
-      return operation.client();
-    }
-    if (fact instanceof Fact.WatchOpened opened) {
-      return opened.watcher();
-    }
-    if (fact instanceof Fact.WatchMessage message) {
-      return message.watcher();
-    }
-    if (fact instanceof Fact.WatchEnded ended) {
-      return ended.watcher();
-    }
-    if (fact instanceof Fact.LeaseUpdate lease) {
-      return "holder of lease " + Long.toHexString(lease.lease());
-    }
-    if (fact instanceof Fact.LockUpdate lock) {
-      return lock.client();
-    }
-    if (fact instanceof Fact.LockShared shared) {
-      return shared.client();
-    }
-    if (fact instanceof Fact.Eviction eviction) {
-      return eviction.client();
-    }
-    if (fact instanceof Fact.Presence presence) {
-      return presence.client();
-    }
-    if (fact instanceof Fact.Leader leader) {
-      return leader.member();
-    }
-    if (fact instanceof Fact.Hash hash) {
-      return hash.member();
-    }
-    if (fact instanceof Fact.State state) {
-      return state.member();
-    }
-    if (fact instanceof Fact.Checked checked) {
-      return checked.member();
-    }
-    if (fact instanceof Fact.LogRead read) {
-      return read.member();
-    }
-    if (fact instanceof Fact.ErrorLogged error) {
-      return error.member();
-    }
-    return fact instanceof Fact.Fault ? "faults" : "run";
+    return switch (fact) {
+      case Fact.Operation operation -> operation.client();
+      case Fact.WatchOpened opened -> opened.watcher();
+      case Fact.WatchMessage message -> message.watcher();
+      case Fact.WatchEnded ended -> ended.watcher();
+      case Fact.LeaseUpdate lease -> "holder of lease " + Long.toHexString(lease.lease());
+      case Fact.LockUpdate lock -> lock.client();
+      case Fact.LockShared shared -> shared.client();
+      case Fact.Eviction eviction -> eviction.client();
+      case Fact.Presence presence -> presence.client();
+      case Fact.Leader leader -> leader.member();
+      case Fact.Hash hash -> hash.member();
+      case Fact.State state -> state.member();
+      case Fact.Checked checked -> checked.member();
+      case Fact.LogRead read -> read.member();
+      case Fact.ErrorLogged error -> error.member();
+      case Fact.Fault _ -> "faults";
+      case Fact.Run _, Fact.End _ -> "run";
+    };
   }
 
   private static String asked(Fact.Operation operation) {
@@ -201,23 +147,25 @@ final class FactText {
   private static List<String> steps(List<Step> steps) {
     List<String> parts = new ArrayList<>();
     for (Step step : first(steps)) {
-      if (step instanceof Step.Read read) {
-        parts.add("get " + truncated(read.key()));
-      } else if (step instanceof Step.Range range) {
-        parts.add("get " + truncated(range.prefix()) + "*");
-      } else if (step instanceof Step.Write write) {
-        String lease = write.lease() == 0 ? "" : " lease " + Long.toHexString(write.lease());
-        parts.add("put " + truncated(write.key()) + "=" + truncated(write.value()) + lease);
-      } else if (step instanceof Step.Delete delete) {
-        parts.add("del " + truncated(delete.key()));
-      } else if (step instanceof Step.Generated call) {
-        parts.add(truncated(call.method()));
-      }
+      parts.add(step(step));
     }
     if (steps.size() > ITEMS_MAX) {
       parts.add(more(steps));
     }
     return parts;
+  }
+
+  private static String step(Step step) {
+    return switch (step) {
+      case Step.Read read -> "get " + truncated(read.key());
+      case Step.Range range -> "get " + truncated(range.prefix()) + "*";
+      case Step.Write write -> {
+        String lease = write.lease() == 0 ? "" : " lease " + Long.toHexString(write.lease());
+        yield "put " + truncated(write.key()) + "=" + truncated(write.value()) + lease;
+      }
+      case Step.Delete delete -> "del " + truncated(delete.key());
+      case Step.Generated call -> truncated(call.method());
+    };
   }
 
   private static String answered(Fact.Operation operation) {

@@ -157,12 +157,12 @@ final class GrammarWorkload implements Workload {
   }
 
   private static boolean isTransient(CallResult answer) {
-    String text = "";
-    if (answer instanceof CallResult.Refusal refusal) {
-      text = refusal.text();
-    } else if (((CallResult.Response) answer).message() instanceof WatchResponse watch) {
-      text = watch.getCancelReason();
-    }
+    String text =
+        switch (answer) {
+          case CallResult.Refusal refusal -> refusal.text();
+          case CallResult.Response response ->
+              response.message() instanceof WatchResponse watch ? watch.getCancelReason() : "";
+        };
     return TRANSIENT.stream().map(EtcdError::text).anyMatch(text::endsWith);
   }
 

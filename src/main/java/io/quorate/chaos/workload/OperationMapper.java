@@ -45,16 +45,16 @@ final class OperationMapper {
   }
 
   private static Op op(Step step, boolean serializable) {
-    if (step instanceof Step.Write write) {
-      return Put.of(write.key(), write.value()).withLease(write.lease());
-    }
-    if (step instanceof Step.Delete delete) {
-      return Delete.of(delete.key());
-    }
-    Range range =
-        step instanceof Step.Read read
-            ? Range.of(read.key())
-            : Range.prefix(((Step.Range) step).prefix());
+    return switch (step) {
+      case Step.Write write -> Put.of(write.key(), write.value()).withLease(write.lease());
+      case Step.Delete delete -> Delete.of(delete.key());
+      case Step.Read read -> read(Range.of(read.key()), serializable);
+      case Step.Range range -> read(Range.prefix(range.prefix()), serializable);
+      case Step.Generated call -> throw new IllegalArgumentException("no operation for " + call);
+    };
+  }
+
+  private static Range read(Range range, boolean serializable) {
     return serializable ? range.serializable() : range;
   }
 

@@ -97,13 +97,12 @@ public final class RecordingClient {
   }
 
   private CompletionStage<? extends OpResult> call(Op op) {
-    if (op instanceof Range range) {
-      return client.range(range);
-    }
-    if (op instanceof Put put) {
-      return client.put(put);
-    }
-    return op instanceof Delete delete ? client.delete(delete) : client.txn((Txn) op);
+    return switch (op) {
+      case Range range -> client.range(range);
+      case Put put -> client.put(put);
+      case Delete delete -> client.delete(delete);
+      case Txn txn -> client.txn(txn);
+    };
   }
 
   /**

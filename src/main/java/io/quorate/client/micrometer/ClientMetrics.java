@@ -85,17 +85,14 @@ public final class ClientMetrics implements CallListener {
   }
 
   private static String outcome(@Nullable Throwable failure) {
-    if (failure == null) {
-      return "ok";
-    } else if (failure instanceof ClientException.Refused) {
-      return "refused";
-    } else if (failure instanceof ClientException.Ambiguous) {
-      return "ambiguous";
-    } else if (failure instanceof ClientException.Unavailable) {
-      return "unavailable";
-    } else if (failure instanceof ClientException.Closed) {
-      return "closed";
-    }
-    return failure instanceof CancellationException ? "cancelled" : "other";
+    return switch (failure) {
+      case null -> "ok";
+      case ClientException.Refused _ -> "refused";
+      case ClientException.Ambiguous _ -> "ambiguous";
+      case ClientException.Unavailable _ -> "unavailable";
+      case ClientException.Closed _ -> "closed";
+      case CancellationException _ -> "cancelled";
+      default -> "other";
+    };
   }
 }

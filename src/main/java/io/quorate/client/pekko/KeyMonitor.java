@@ -36,13 +36,15 @@ final class KeyMonitor implements Flow.Subscriber<WatchSignal> {
 
   @Override
   public void onNext(WatchSignal signal) {
-    boolean isChanged = false;
-    if (signal instanceof WatchSignal.Listing listing) {
-      isChanged = listing.isFirst() && listing.kvs().stream().noneMatch(this::isAsWritten);
-    } else if (signal instanceof WatchSignal.Changes changes) {
-      isChanged =
-          changes.changes().stream().anyMatch(each -> each.isDelete() || !isAsWritten(each.kv()));
-    }
+    boolean isChanged =
+        switch (signal) {
+          case WatchSignal.Listing listing ->
+              listing.isFirst() && listing.kvs().stream().noneMatch(this::isAsWritten);
+          case WatchSignal.Changes changes ->
+              changes.changes().stream()
+                  .anyMatch(each -> each.isDelete() || !isAsWritten(each.kv()));
+          case WatchSignal.Bookmark _, WatchSignal.Resync _ -> false;
+        };
     if (isChanged) {
       onError(new IllegalStateException("its key was deleted or overwritten"));
     }

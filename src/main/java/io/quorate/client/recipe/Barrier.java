@@ -66,13 +66,14 @@ public final class Barrier {
 
     @Override
     public void onNext(WatchSignal signal) {
-      boolean isOpen = false;
-      if (signal instanceof WatchSignal.Listing listing) {
-        isOpen = listing.kvs().isEmpty();
-      } else if (signal instanceof WatchSignal.Changes changes) {
-        // A release counts even if the barrier is held again already.
-        isOpen = changes.changes().stream().anyMatch(Change::isDelete);
-      }
+      boolean isOpen =
+          switch (signal) {
+            case WatchSignal.Listing listing -> listing.kvs().isEmpty();
+            // A release counts even if the barrier is held again already.
+            case WatchSignal.Changes changes ->
+                changes.changes().stream().anyMatch(Change::isDelete);
+            case WatchSignal.Bookmark _, WatchSignal.Resync _ -> false;
+          };
       if (isOpen) {
         cancel();
         future.complete(null);

@@ -66,23 +66,27 @@ final class CacheCore {
 
   /** Applies a signal; returns whether the keys or the state changed. */
   boolean accept(WatchSignal signal) {
-    if (signal instanceof WatchSignal.Listing listing) {
-      return list(listing);
-    }
-    if (signal instanceof WatchSignal.Resync resync) {
-      isListing = true;
-      isOfFormerStore |= resync.compactedRevision() == 0;
-      return true;
-    }
-    if (signal instanceof WatchSignal.Changes changes) {
-      if (isShared) {
-        keys = new TreeMap<>(keys);
-        isShared = false;
+    return switch (signal) {
+      case WatchSignal.Listing listing -> list(listing);
+      case WatchSignal.Resync resync -> {
+        isListing = true;
+        isOfFormerStore |= resync.compactedRevision() == 0;
+        yield true;
       }
-      changes.changes().forEach(this::apply);
-    }
-    revision = signal.revision();
-    return signal instanceof WatchSignal.Changes;
+      case WatchSignal.Changes changes -> {
+        if (isShared) {
+          keys = new TreeMap<>(keys);
+          isShared = false;
+        }
+        changes.changes().forEach(this::apply);
+        revision = changes.revision();
+        yield true;
+      }
+      case WatchSignal.Bookmark bookmark -> {
+        revision = bookmark.revision();
+        yield false;
+      }
+    };
   }
 
   private void apply(Change change) {

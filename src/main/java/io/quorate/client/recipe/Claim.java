@@ -141,13 +141,14 @@ final class Claim {
     @Override
     public void onNext(WatchSignal signal) {
       failures = 0;
-      boolean isThere = true;
-      if (signal instanceof WatchSignal.Listing listing) {
-        isThere = listing.kvs().stream().anyMatch(Claim.this::isSame);
-      } else if (signal instanceof WatchSignal.Changes changes) {
-        // The create revision of a deletion is 0.
-        isThere = changes.changes().stream().map(Change::kv).allMatch(Claim.this::isSame);
-      }
+      boolean isThere =
+          switch (signal) {
+            case WatchSignal.Listing listing -> listing.kvs().stream().anyMatch(Claim.this::isSame);
+            // The create revision of a deletion is 0.
+            case WatchSignal.Changes changes ->
+                changes.changes().stream().map(Change::kv).allMatch(Claim.this::isSame);
+            case WatchSignal.Bookmark _, WatchSignal.Resync _ -> true;
+          };
       if (!isThere) {
         onGone();
       }

@@ -416,28 +416,31 @@ public final class WatchHub {
   public void onHistory(HistoryRead read, HistorySlice slice) {
     Check.that(reading.remove(read.fromRevision(), read), "%s is not in flight", read);
     long from = read.fromRevision();
-    if (slice instanceof HistorySlice.Compacted compacted) {
-      Check.that(compacted.compactRevision() > from, "%s for revision %d", compacted, from);
-      onCompacted(compacted.compactRevision());
-      // The store has not kept them after all.
-      while (!retained.isEmpty() && retained.firstKey() <= from) {
-        retained.pollFirstEntry().getValue().run();
+    switch (slice) {
+      case HistorySlice.Compacted compacted -> {
+        Check.that(compacted.compactRevision() > from, "%s for revision %d", compacted, from);
+        onCompacted(compacted.compactRevision());
+        // The store has not kept them after all.
+        while (!retained.isEmpty() && retained.firstKey() <= from) {
+          retained.pollFirstEntry().getValue().run();
+        }
       }
-    } else if (slice instanceof HistorySlice.Events events) {
-      long end = events.nextRevision();
-      Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
-      sweepRevision = end;
-      HistoryRead.Events request = (HistoryRead.Events) read;
-      catchUp.serve(from, events.changes(), end, revision, request::serves);
-      if (from > compactRevision) {
-        kept.add(request, events);
-        recent.lend(kept.bytes());
+      case HistorySlice.Events events -> {
+        long end = events.nextRevision();
+        Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
+        sweepRevision = end;
+        HistoryRead.Events request = (HistoryRead.Events) read;
+        catchUp.serve(from, events.changes(), end, revision, request::serves);
+        if (from > compactRevision) {
+          kept.add(request, events);
+          recent.lend(kept.bytes());
+        }
       }
-    } else if (slice instanceof HistorySlice.Located located) {
-      sweepRevision = from + 1;
-      catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);
-    } else {
-      tooLarge.add(from);
+      case HistorySlice.Located located -> {
+        sweepRevision = from + 1;
+        catchUp.serve((HistoryRead.Locate) read, located.spans(), revision);
+      }
+      case HistorySlice.TooLarge _ -> tooLarge.add(from);
     }
   }
 

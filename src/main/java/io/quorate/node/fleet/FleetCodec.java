@@ -23,15 +23,21 @@ final class FleetCodec {
 
   /** The manifest that identifies a kind of message on the wire. It never changes. */
   static String manifest(Message message) {
-    return message instanceof Report ? REPORT : ELECTED;
+    return switch (message) {
+      case Report _ -> REPORT;
+      case Elected _ -> ELECTED;
+    };
   }
 
   static Bytes encode(Message message) {
     ByteWriter out = new ByteWriter(256).putLong(message.member());
-    if (message instanceof Elected elected) {
-      return out.putVarLong(elected.term()).toBytes();
-    }
-    Report report = (Report) message;
+    return switch (message) {
+      case Report report -> encode(report, out);
+      case Elected elected -> out.putVarLong(elected.term()).toBytes();
+    };
+  }
+
+  private static Bytes encode(Report report, ByteWriter out) {
     out.putVarLong(report.incarnation()).putVarLong(report.sequence()).put(report.joined());
     FleetMemberStatus status = report.status();
     putText(out, status.name());

@@ -41,24 +41,29 @@ sealed interface NextStep {
     for (ClusterMember member : self.etcd().members()) {
       PeerStatus status = others.get(member.id());
       String name = name(member);
-      if (status instanceof Running running) {
-        if (self.prepared()
-            .filter(store -> store.incarnation() == running.incarnation())
-            .isPresent()) {
-          return new Commit();
+      switch (status) {
+        case Running running -> {
+          if (self.prepared()
+              .filter(store -> store.incarnation() == running.incarnation())
+              .isPresent()) {
+            return new Commit();
+          }
+          missing.add(name + " runs Quorate with an empty directory or with other data");
         }
-        missing.add(name + " runs Quorate with an empty directory or with other data");
-      } else if (status instanceof Absent absent) {
-        missing.add(name + " is down or still runs etcd (" + absent.reason() + ")");
-      } else if (status instanceof Pending pending) {
-        if (!pending.etcd().members().equals(self.etcd().members())) {
-          return new Refuse(hasOtherMembers(member));
+        case Absent absent ->
+            missing.add(name + " is down or still runs etcd (" + absent.reason() + ")");
+        case Pending pending -> {
+          if (!pending.etcd().members().equals(self.etcd().members())) {
+            return new Refuse(hasOtherMembers(member));
+          }
+          if (pending.etcd().contradicts(self.etcd())
+              || pending.etcd().isUnused() != self.etcd().isUnused()) {
+            return new Refuse(name + " has another history: " + EtcdState.REMEDY);
+          }
+          all.add(pending);
         }
-        if (pending.etcd().contradicts(self.etcd())
-            || pending.etcd().isUnused() != self.etcd().isUnused()) {
-          return new Refuse(name + " has another history: " + EtcdState.REMEDY);
-        }
-        all.add(pending);
+        // This member has no status among the others.
+        case null -> {}
       }
     }
     return missing.isEmpty() ? withAll(self, all) : new Wait(String.join("; ", missing));

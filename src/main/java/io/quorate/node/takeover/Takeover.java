@@ -153,22 +153,27 @@ public final class Takeover {
     Map<Long, PeerStatus> statuses = peers.statuses();
     NextStep next = NextStep.of(store.status(), statuses);
     checkStop();
-    if (next instanceof NextStep.Refuse refuse) {
-      throw new IOException(refuse.reason());
-    } else if (next instanceof NextStep.Convert convert) {
-      store.convert(convert.term(), bytes -> progress("converting etcd's data", bytes, etcdBytes));
-    } else if (next instanceof NextStep.Copy copy) {
-      store.copy(
-          copy.store(),
-          offset -> {
-            progress("copying the converted store", offset, copy.store().bytes());
-            return peers.chunk(copy.from(), copy.store().incarnation(), offset);
-          });
-    } else if (next instanceof NextStep.Wait wait) {
-      await(
-          wait.reason(), statuses.values().stream().allMatch(PeerStatus.Pending.class::isInstance));
+    switch (next) {
+      case NextStep.Refuse refuse -> throw new IOException(refuse.reason());
+      case NextStep.Convert convert ->
+          store.convert(
+              convert.term(), bytes -> progress("converting etcd's data", bytes, etcdBytes));
+      case NextStep.Copy copy ->
+          store.copy(
+              copy.store(),
+              offset -> {
+                progress("copying the converted store", offset, copy.store().bytes());
+                return peers.chunk(copy.from(), copy.store().incarnation(), offset);
+              });
+      case NextStep.Wait wait ->
+          await(
+              wait.reason(),
+              statuses.values().stream().allMatch(PeerStatus.Pending.class::isInstance));
+      case NextStep.Commit _ -> {
+        return true;
+      }
     }
-    return next instanceof NextStep.Commit;
+    return false;
   }
 
   private void progress(String message, long bytes, long total) {

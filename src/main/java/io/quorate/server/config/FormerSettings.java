@@ -28,23 +28,25 @@ public final class FormerSettings {
   private static FlagNotice translate(FormerFlag former, String value, FlagValues values) {
     String name = "--" + former.key();
     try {
-      if (former instanceof FormerFlag.Renamed renamed) {
-        Flag successor = renamed.successor();
-        if (values.isSet(successor)) {
-          return FlagNotice.ignored(name, "--" + successor.key() + " is also set");
+      return switch (former) {
+        case FormerFlag.Renamed renamed -> {
+          Flag successor = renamed.successor();
+          if (values.isSet(successor)) {
+            yield FlagNotice.ignored(name, "--" + successor.key() + " is also set");
+          }
+          set(successor, value, values);
+          yield new FlagNotice(FlagNotice.Kind.RENAMED, name, "--" + successor.key());
         }
-        set(successor, value, values);
-        return new FlagNotice(FlagNotice.Kind.RENAMED, name, "--" + successor.key());
-      }
-      if (former instanceof FormerFlag.Gate gate) {
-        if (values.gates().containsKey(gate.gate())) {
-          return FlagNotice.ignored(name, "--feature-gates also sets " + gate.gate());
+        case FormerFlag.Gate gate -> {
+          if (values.gates().containsKey(gate.gate())) {
+            yield FlagNotice.ignored(name, "--feature-gates also sets " + gate.gate());
+          }
+          String pair = gate.gate() + "=" + value;
+          set(Flag.FEATURE_GATES, values.text(Flag.FEATURE_GATES) + "," + pair, values);
+          yield new FlagNotice(FlagNotice.Kind.RENAMED, name, "--feature-gates=" + pair);
         }
-        String pair = gate.gate() + "=" + value;
-        set(Flag.FEATURE_GATES, values.text(Flag.FEATURE_GATES) + "," + pair, values);
-        return new FlagNotice(FlagNotice.Kind.RENAMED, name, "--feature-gates=" + pair);
-      }
-      return FlagNotice.ignored(name, ((FormerFlag.Ignored) former).reason());
+        case FormerFlag.Ignored ignored -> FlagNotice.ignored(name, ignored.reason());
+      };
     } catch (BadValueException e) {
       return FlagNotice.ignored(name, String.valueOf(e.getMessage()));
     }

@@ -17,12 +17,11 @@ public final class TokenProviders {
    * @throws StartException if the keys of signed tokens are missing or do not fit
    */
   public static TokenProvider open(Tokens tokens) throws StartException {
-    if (tokens instanceof Tokens.Simple simple) {
-      return new SimpleTokens(simple.ttl(), System::nanoTime);
-    }
-    return tokens instanceof Tokens.Signed signed
-        ? JwtTokens.open(signed, Clock.systemUTC())
-        : new NoTokens();
+    return switch (tokens) {
+      case Tokens.Simple simple -> new SimpleTokens(simple.ttl(), System::nanoTime);
+      case Tokens.Signed signed -> JwtTokens.open(signed, Clock.systemUTC());
+      case Tokens.None _ -> new NoTokens();
+    };
   }
 
   /** No login succeeds, and no token is valid. */

@@ -1,6 +1,5 @@
 package io.quorate.storage.journal;
 
-import io.quorate.base.Check;
 import io.quorate.base.Membership;
 import io.quorate.core.raft.HardState;
 import org.jspecify.annotations.Nullable;
@@ -24,19 +23,18 @@ record GroupState(
   static final GroupState INITIAL = new GroupState(HardState.INITIAL, 0, 0, 0, null);
 
   GroupState after(LogEvent event) {
-    if (event instanceof LogEvent.EntriesAppended appended) {
-      return after(LogEventCodec.AppendHeader.of(appended));
-    } else if (event instanceof LogEvent.MembersChanged changed) {
-      return new GroupState(hardState, lastIndex, lastTerm, changed.index(), changed.members());
-    } else if (event instanceof LogEvent.LogReset reset) {
-      return new GroupState(
-          reset.hardState(),
-          reset.prevIndex(),
-          reset.prevTerm(),
-          reset.membersIndex(),
-          reset.members());
-    }
-    throw Check.unreachable(event);
+    return switch (event) {
+      case LogEvent.EntriesAppended appended -> after(LogEventCodec.AppendHeader.of(appended));
+      case LogEvent.MembersChanged changed ->
+          new GroupState(hardState, lastIndex, lastTerm, changed.index(), changed.members());
+      case LogEvent.LogReset reset ->
+          new GroupState(
+              reset.hardState(),
+              reset.prevIndex(),
+              reset.prevTerm(),
+              reset.membersIndex(),
+              reset.members());
+    };
   }
 
   GroupState after(LogEventCodec.AppendHeader appended) {

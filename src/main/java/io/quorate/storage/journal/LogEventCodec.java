@@ -68,34 +68,31 @@ public final class LogEventCodec {
 
   /** The number of bytes that {@link #encode} will write. */
   public static int sizeOf(LogEvent event) {
-    if (event instanceof LogEvent.EntriesAppended appended) {
-      return sizeOfAppended(appended);
-    } else if (event instanceof LogEvent.MembersChanged changed) {
-      return 14 + sizeOf(changed.members());
-    } else if (event instanceof LogEvent.LogReset reset) {
-      return 55 + (reset.members() == null ? 0 : sizeOf(reset.members()));
-    }
-    throw Check.unreachable(event);
+    return switch (event) {
+      case LogEvent.EntriesAppended appended -> sizeOfAppended(appended);
+      case LogEvent.MembersChanged changed -> 14 + sizeOf(changed.members());
+      case LogEvent.LogReset reset -> 55 + (reset.members() == null ? 0 : sizeOf(reset.members()));
+    };
   }
 
   /** Writes {@code event} at the position of {@code to}, which must have room for it. */
   public static void encode(LogEvent event, ByteBuffer to) {
     to.put((byte) FormatVersions.LOG_EVENT);
-    if (event instanceof LogEvent.EntriesAppended appended) {
-      encodeAppended(appended, to);
-    } else if (event instanceof LogEvent.MembersChanged changed) {
-      to.put((byte) KIND_MEMBERS).putInt(GROUP).putLong(changed.index());
-      putMembership(changed.members(), to);
-    } else if (event instanceof LogEvent.LogReset reset) {
-      to.put((byte) KIND_RESET).putInt(GROUP);
-      putHardState(reset.hardState(), to);
-      to.putLong(reset.prevIndex()).putLong(reset.prevTerm()).putLong(reset.membersIndex());
-      to.put((byte) (reset.members() == null ? 0 : 1));
-      if (reset.members() != null) {
-        putMembership(reset.members(), to);
+    switch (event) {
+      case LogEvent.EntriesAppended appended -> encodeAppended(appended, to);
+      case LogEvent.MembersChanged changed -> {
+        to.put((byte) KIND_MEMBERS).putInt(GROUP).putLong(changed.index());
+        putMembership(changed.members(), to);
       }
-    } else {
-      throw Check.unreachable(event);
+      case LogEvent.LogReset reset -> {
+        to.put((byte) KIND_RESET).putInt(GROUP);
+        putHardState(reset.hardState(), to);
+        to.putLong(reset.prevIndex()).putLong(reset.prevTerm()).putLong(reset.membersIndex());
+        to.put((byte) (reset.members() == null ? 0 : 1));
+        if (reset.members() != null) {
+          putMembership(reset.members(), to);
+        }
+      }
     }
   }
 

@@ -45,21 +45,23 @@ public final class LogRecovery {
 
   /** Applies the next event. */
   public void apply(LogEvent event) {
-    if (event instanceof LogEvent.EntriesAppended appended) {
-      hardState = appended.hardState();
-      append(appended);
-    } else if (event instanceof LogEvent.MembersChanged changed) {
-      membersIndex = changed.index();
-      members = changed.members();
-    } else if (event instanceof LogEvent.LogReset reset) {
-      entries.clear();
-      bytes = 0;
-      hardState = reset.hardState();
-      resetTo(reset.prevIndex(), reset.prevTerm());
-      membersIndex = reset.membersIndex();
-      members = reset.members();
-    } else {
-      throw Check.unreachable(event);
+    switch (event) {
+      case LogEvent.EntriesAppended appended -> {
+        hardState = appended.hardState();
+        append(appended);
+      }
+      case LogEvent.MembersChanged changed -> {
+        membersIndex = changed.index();
+        members = changed.members();
+      }
+      case LogEvent.LogReset reset -> {
+        entries.clear();
+        bytes = 0;
+        hardState = reset.hardState();
+        resetTo(reset.prevIndex(), reset.prevTerm());
+        membersIndex = reset.membersIndex();
+        members = reset.members();
+      }
     }
   }
 

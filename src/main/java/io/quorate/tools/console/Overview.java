@@ -74,13 +74,15 @@ final class Overview {
             .flag("up", seen instanceof Up)
             .labels("alarms", alarms)
             .labels("errors", List.of());
-    if (seen instanceof Down down) {
-      json.label("reason", down.why().text()).text("reasonCode", down.why().code().label());
-    } else if (seen instanceof Up up) {
-      addMetrics(json, up);
-      addStatus(json, sample, up.status());
-      addSize(json, "quota", (double) up.quotaBytes());
-      json.integer("counted", up.countedBytes()).labels("errors", errors(sample, up));
+    switch (seen) {
+      case Down down ->
+          json.label("reason", down.why().text()).text("reasonCode", down.why().code().label());
+      case Up up -> {
+        addMetrics(json, up);
+        addStatus(json, sample, up.status());
+        addSize(json, "quota", (double) up.quotaBytes());
+        json.integer("counted", up.countedBytes()).labels("errors", errors(sample, up));
+      }
     }
     return json;
   }
@@ -118,16 +120,17 @@ final class Overview {
   }
 
   private static void addMetrics(Json json, Up up) {
-    if (up.scrape() instanceof Unread unread) {
-      json.label("metricsReason", unread.why());
-    } else if (up.scrape() instanceof Read read) {
-      Metrics metrics = read.metrics();
-      json.text("product", metrics.quorateVersion().isPresent() ? "quorate" : "etcd")
-          .label("productVersion", metrics.quorateVersion().orElse(up.status().getVersion()))
-          .flag("callLatencies", metrics.hasCallLatencies());
-      addSize(json, "heapUsed", read.heapBytes());
-      addSize(json, "heapMax", metrics.value(Metrics.HEAP_MAX));
-      addSize(json, "resident", metrics.value(Metrics.RESIDENT));
+    switch (up.scrape()) {
+      case Unread unread -> json.label("metricsReason", unread.why());
+      case Read read -> {
+        Metrics metrics = read.metrics();
+        json.text("product", metrics.quorateVersion().isPresent() ? "quorate" : "etcd")
+            .label("productVersion", metrics.quorateVersion().orElse(up.status().getVersion()))
+            .flag("callLatencies", metrics.hasCallLatencies());
+        addSize(json, "heapUsed", read.heapBytes());
+        addSize(json, "heapMax", metrics.value(Metrics.HEAP_MAX));
+        addSize(json, "resident", metrics.value(Metrics.RESIDENT));
+      }
     }
   }
 

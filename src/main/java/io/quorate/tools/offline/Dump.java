@@ -117,18 +117,20 @@ public final class Dump {
 
     @Override
     public void event(LogEvent event) {
-      if (event instanceof LogEvent.EntriesAppended appended) {
-        HardState next = appended.hardState();
-        if (next.term() != hardState.term() || next.vote() != hardState.vote()) {
-          print("hard-state", next);
+      switch (event) {
+        case LogEvent.EntriesAppended appended -> {
+          HardState next = appended.hardState();
+          if (next.term() != hardState.term() || next.vote() != hardState.vote()) {
+            print("hard-state", next);
+          }
+          hardState = next;
+          appended.entries().forEach(entry -> print("entry", fieldsOf(entry)));
         }
-        hardState = next;
-        appended.entries().forEach(entry -> print("entry", fieldsOf(entry)));
-      } else if (event instanceof LogEvent.MembersChanged changed) {
-        print("members", changed);
-      } else if (event instanceof LogEvent.LogReset reset) {
-        hardState = reset.hardState();
-        print("reset", reset);
+        case LogEvent.MembersChanged changed -> print("members", changed);
+        case LogEvent.LogReset reset -> {
+          hardState = reset.hardState();
+          print("reset", reset);
+        }
       }
     }
 

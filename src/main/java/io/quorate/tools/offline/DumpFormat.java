@@ -36,21 +36,16 @@ public enum DumpFormat {
 
     @Override
     String value(Object value) {
-      if (value instanceof Map<?, ?> fields) {
-        return "{" + fieldsOf(fields) + "}";
-      }
-      if (value instanceof Collection<?> all) {
-        return all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
-      }
-      if (value instanceof RecordTree.Id id) {
-        return Long.toHexString(id.value());
-      }
-      if (value instanceof Bytes bytes) {
-        return bytes.size() <= BYTES_SHOWN_MAX
-            ? "\"" + bytes + "\""
-            : "\"" + bytes.slice(0, BYTES_SHOWN_MAX) + "\"...(" + bytes.size() + " bytes)";
-      }
-      return value.toString();
+      return switch (value) {
+        case Map<?, ?> fields -> "{" + fieldsOf(fields) + "}";
+        case Collection<?> all ->
+            all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
+        case RecordTree.Id id -> Long.toHexString(id.value());
+        case Bytes bytes when bytes.size() <= BYTES_SHOWN_MAX -> "\"" + bytes + "\"";
+        case Bytes bytes ->
+            "\"" + bytes.slice(0, BYTES_SHOWN_MAX) + "\"...(" + bytes.size() + " bytes)";
+        default -> value.toString();
+      };
     }
   },
 
@@ -71,21 +66,18 @@ public enum DumpFormat {
 
     @Override
     String value(Object value) {
-      if (value instanceof Map<?, ?> fields) {
-        return fields.entrySet().stream()
-            .map(field -> quote(field.getKey().toString()) + ":" + value(field.getValue()))
-            .collect(Collectors.joining(",", "{", "}"));
-      }
-      if (value instanceof Collection<?> all) {
-        return all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
-      }
-      if (value instanceof RecordTree.Id id) {
-        return Long.toUnsignedString(id.value());
-      }
-      if (value instanceof Bytes bytes) {
-        return quote(Base64.getEncoder().encodeToString(bytes.unsafeArray()));
-      }
-      return value instanceof String text ? quote(text) : value.toString();
+      return switch (value) {
+        case Map<?, ?> fields ->
+            fields.entrySet().stream()
+                .map(field -> quote(field.getKey().toString()) + ":" + value(field.getValue()))
+                .collect(Collectors.joining(",", "{", "}"));
+        case Collection<?> all ->
+            all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
+        case RecordTree.Id id -> Long.toUnsignedString(id.value());
+        case Bytes bytes -> quote(Base64.getEncoder().encodeToString(bytes.unsafeArray()));
+        case String text -> quote(text);
+        default -> value.toString();
+      };
     }
 
     private String quote(String text) {

@@ -69,27 +69,18 @@ final class RecordTree {
     if (value == null || value.equals(false) || value.equals("")) {
       return null;
     }
-    if (value instanceof Optional<?> optional) {
-      return node(name, optional.orElse(null));
-    }
-    if (value instanceof Number number) {
-      if (number.longValue() == 0) {
-        return null;
-      }
-      return IDS.contains(name) ? new Id(number.longValue()) : value;
-    }
-    if (value instanceof Enum<?> constant) {
-      return constant.name().toLowerCase(Locale.ROOT);
-    }
-    if (value instanceof Collection<?> all) {
-      return all.isEmpty()
-          ? null
-          : all.stream().flatMap(each -> Stream.ofNullable(node(name, each))).toList();
-    }
-    if (value instanceof ClusterVersion) {
-      return value.toString();
-    }
-    return value instanceof Record record ? variant(record) : value;
+    return switch (value) {
+      case Optional<?> optional -> node(name, optional.orElse(null));
+      case Number number when number.longValue() == 0 -> null;
+      case Number number when IDS.contains(name) -> new Id(number.longValue());
+      case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT);
+      case Collection<?> all when all.isEmpty() -> null;
+      case Collection<?> all ->
+          all.stream().flatMap(each -> Stream.ofNullable(node(name, each))).toList();
+      case ClusterVersion version -> version.toString();
+      case Record record -> variant(record);
+      default -> value;
+    };
   }
 
   /** The fields of {@code record}, below its name if it is one of several variants. */

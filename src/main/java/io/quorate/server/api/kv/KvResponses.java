@@ -238,17 +238,15 @@ final class KvResponses {
   private static ResponseOp responseOp(KvOpResult result) {
     ResponseOp.Builder op = ResponseOp.newBuilder();
     ResponseHeader header = opHeader(result.revision());
-    if (result instanceof KvOpResult.Put put) {
-      return op.setResponsePut(message(put, header)).build();
-    }
-    if (result instanceof KvOpResult.DeleteRange delete) {
-      return op.setResponseDeleteRange(message(delete, header)).build();
-    }
-    if (result instanceof KvOpResult.Txn txn) {
+    switch (result) {
+      case KvOpResult.Range range -> op.setResponseRange(message(range, header));
+      case KvOpResult.Put put -> op.setResponsePut(message(put, header));
+      case KvOpResult.DeleteRange delete -> op.setResponseDeleteRange(message(delete, header));
       // etcd leaves the header of a nested transaction empty.
-      return op.setResponseTxn(message(txn, ResponseHeader.getDefaultInstance())).build();
+      case KvOpResult.Txn txn ->
+          op.setResponseTxn(message(txn, ResponseHeader.getDefaultInstance()));
     }
-    return op.setResponseRange(message((KvOpResult.Range) result, header)).build();
+    return op.build();
   }
 
   private static PutResponse message(KvOpResult.Put put, ResponseHeader header) {

@@ -234,16 +234,14 @@ public final class KvService implements KV {
 
   /** Whether the response to a write contains pairs. */
   private static boolean returnsPairs(KvOp op) {
-    if (op instanceof KvOp.Put put) {
-      return put.prevKv();
-    }
-    if (op instanceof KvOp.DeleteRange delete) {
-      return delete.prevKv();
-    }
-    return op instanceof KvOp.Range
-        || (op instanceof KvOp.Txn txn
-            && (txn.success().stream().anyMatch(KvService::returnsPairs)
-                || txn.failure().stream().anyMatch(KvService::returnsPairs)));
+    return switch (op) {
+      case KvOp.Put put -> put.prevKv();
+      case KvOp.DeleteRange delete -> delete.prevKv();
+      case KvOp.Range _ -> true;
+      case KvOp.Txn txn ->
+          txn.success().stream().anyMatch(KvService::returnsPairs)
+              || txn.failure().stream().anyMatch(KvService::returnsPairs);
+    };
   }
 
   @Override

@@ -117,18 +117,29 @@ final class WatchResponseSender implements WatchSink {
   }
 
   private void encodeAndOffer(Delivery delivery) {
-    if (delivery instanceof Delivery.Events events) {
-      MvccKeyValue sample = events.events().get(0).kv();
-      long average = eventBytes;
-      eventBytes =
-          average + (sample.key().size() + sample.value().size() - average) / AVERAGED_EVENTS;
-      encoder.encode(events, message -> offer(new Encoded(message)));
-      share.onQueued(eventBytes);
-    } else if (delivery instanceof Delivery.Stored stored) {
-      offer(new InStore(stored));
-    } else {
-      offer(new Encoded(FramedMessage.of(response(delivery))));
+    switch (delivery) {
+      case Delivery.Events events -> offerEvents(events);
+      case Delivery.Stored stored -> offer(new InStore(stored));
+      case Delivery.Created(long id, long revision) ->
+          respond(response(id).setCreated(true), revision);
+      case Delivery.Refused(long revision, String reason) ->
+          respond(canceled(Delivery.NO_ID).setCreated(true).setCancelReason(reason), revision);
+      case Delivery.Canceled(long id, long revision) -> respond(canceled(id), revision);
+      case Delivery.Aborted(long id, long revision, String reason) ->
+          respond(canceled(id).setCancelReason(reason), revision);
+      case Delivery.Compacted(long id, long compactRevision) ->
+          respond(canceled(id).setCompactRevision(compactRevision), 0);
+      case Delivery.Progress(long id, long revision) -> respond(response(id), revision);
     }
+  }
+
+  private void offerEvents(Delivery.Events events) {
+    MvccKeyValue sample = events.events().get(0).kv();
+    long average = eventBytes;
+    eventBytes =
+        average + (sample.key().size() + sample.value().size() - average) / AVERAGED_EVENTS;
+    encoder.encode(events, message -> offer(new Encoded(message)));
+    share.onQueued(eventBytes);
   }
 
   @Override
@@ -233,29 +244,16 @@ final class WatchResponseSender implements WatchSink {
     onWritable();
   }
 
-  private WatchResponse response(Delivery delivery) {
-    WatchResponse.Builder response = WatchResponse.newBuilder();
-    long revision = 0;
-    if (delivery instanceof Delivery.Created created) {
-      revision = created.revision();
-      response.setWatchId(created.watchId()).setCreated(true);
-    } else if (delivery instanceof Delivery.Refused refusal) {
-      revision = refusal.revision();
-      response.setWatchId(Delivery.NO_ID).setCreated(true).setCanceled(true);
-      response.setCancelReason(refusal.reason());
-    } else if (delivery instanceof Delivery.Canceled canceled) {
-      revision = canceled.revision();
-      response.setWatchId(canceled.watchId()).setCanceled(true);
-    } else if (delivery instanceof Delivery.Aborted aborted) {
-      revision = aborted.revision();
-      response.setWatchId(aborted.watchId()).setCanceled(true).setCancelReason(aborted.reason());
-    } else if (delivery instanceof Delivery.Compacted compacted) {
-      response.setWatchId(compacted.watchId()).setCanceled(true);
-      response.setCompactRevision(compacted.compactRevision());
-    } else if (delivery instanceof Delivery.Progress progress) {
-      revision = progress.revision();
-      response.setWatchId(progress.watchId());
-    }
-    return response.setHeader(ResponseHeaderCodec.message(settings.facts(), revision)).build();
+  private void respond(WatchResponse.Builder response, long revision) {
+    response.setHeader(ResponseHeaderCodec.message(settings.facts(), revision));
+    offer(new Encoded(FramedMessage.of(response.build())));
+  }
+
+  private static WatchResponse.Builder response(long watchId) {
+    return WatchResponse.newBuilder().setWatchId(watchId);
+  }
+
+  private static WatchResponse.Builder canceled(long watchId) {
+    return response(watchId).setCanceled(true);
   }
 }

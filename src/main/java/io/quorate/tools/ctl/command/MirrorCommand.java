@@ -104,25 +104,29 @@ final class MirrorCommand {
   }
 
   private void copy(WatchSignal signal) {
-    if (signal instanceof WatchSignal.Listing listing) {
-      List<RequestOp> puts = new ArrayList<>();
-      listing.kvs().forEach(kv -> puts.add(put(kv)));
-      execute(puts);
-    } else if (signal instanceof WatchSignal.Changes changes) {
-      List<RequestOp> ops = new ArrayList<>();
-      long revision = 0;
-      for (Change change : changes.changes()) {
-        if (change.revision() != revision) {
-          execute(ops);
-          ops.clear();
-          revision = change.revision();
-        }
-        ops.add(change.isDelete() ? delete(change.key()) : put(change.kv()));
+    switch (signal) {
+      case WatchSignal.Listing listing -> {
+        List<RequestOp> puts = new ArrayList<>();
+        listing.kvs().forEach(kv -> puts.add(put(kv)));
+        execute(puts);
       }
-      execute(ops);
-    } else if (signal instanceof WatchSignal.Resync) {
+      case WatchSignal.Changes changes -> {
+        List<RequestOp> ops = new ArrayList<>();
+        long revision = 0;
+        for (Change change : changes.changes()) {
+          if (change.revision() != revision) {
+            execute(ops);
+            ops.clear();
+            revision = change.revision();
+          }
+          ops.add(change.isDelete() ? delete(change.key()) : put(change.kv()));
+        }
+        execute(ops);
+      }
       // Deletions were missed, so the mirror would keep keys that do not exist.
-      throw new CommandException(Exit.ERROR, EtcdError.COMPACTED.text());
+      case WatchSignal.Resync _ ->
+          throw new CommandException(Exit.ERROR, EtcdError.COMPACTED.text());
+      case WatchSignal.Bookmark _ -> {}
     }
   }
 
