@@ -113,13 +113,14 @@ final class Prober {
   /** A step may cause further events before it returns, and may even close the subchannel. */
   void run(List<Step> steps) {
     for (Step step : steps) {
-      switch (step) {
-        case Step.Exclude exclude -> {
-          subchannel.cancelStreams(stream -> true, exclude.why());
-          run(eligibility.onExcluded(exclude));
-        }
-        case Step.ReplaceStore replace -> balancer.replaceStore(store.clusterId(), replace.why());
-        case Step.Action action -> perform(action);
+      // Not a switch, which would be linked at each start of ctl: the AOT cache holds none.
+      if (step instanceof Step.Exclude exclude) {
+        subchannel.cancelStreams(stream -> true, exclude.why());
+        run(eligibility.onExcluded(exclude));
+      } else if (step instanceof Step.ReplaceStore replace) {
+        balancer.replaceStore(store.clusterId(), replace.why());
+      } else {
+        perform((Step.Action) step);
       }
     }
   }
