@@ -1,8 +1,5 @@
 package io.quorate.server;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.typesafe.config.Config;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
@@ -30,6 +27,9 @@ import java.util.StringJoiner;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Runs a {@link Takeover} or its {@link DryRun} with the flags of a member. */
 final class TakeoverStart {
@@ -82,15 +82,15 @@ final class TakeoverStart {
   /** The message and the fields of a log line. */
   private static String plain(String line) {
     try {
-      ObjectNode event = (ObjectNode) new ObjectMapper().readTree(line);
+      ObjectNode event = (ObjectNode) JsonMapper.shared().readTree(line);
       StringJoiner fields = new StringJoiner(", ", " (", ")").setEmptyValue("");
-      String message = event.path("msg").asText();
+      String message = event.path("msg").asString("");
       event
           .remove(List.of("level", "ts", "logger", "caller", "msg"))
           .forEachEntry((name, value) ->
-              fields.add(name + ": " + (value.isTextual() ? value.asText() : value)));
+              fields.add(name + ": " + (value.isString() ? value.asString("") : value)));
       return message + fields;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       return line;
     }
   }

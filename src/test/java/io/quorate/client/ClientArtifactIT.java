@@ -3,8 +3,6 @@ package io.quorate.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.testkit.ProgramRunner;
@@ -36,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /**
  * Tests the artifact of the client: one jar without dependencies or foreign classes. Programs run
@@ -404,11 +404,11 @@ class ClientArtifactIT {
     }
     JsonNode bill =
         new ObjectMapper().readTree(JAR.resolveSibling("quorate-client-cyclonedx.json").toFile());
-    assertThat(bill.get("components").findValuesAsText("purl"))
+    assertThat(bill.get("components").findValuesAsString("purl"))
         .containsExactlyInAnyOrderElementsOf(inside);
     assertThat(bill.get("components"))
-        .allSatisfy(
-            each -> assertThat(each.get("purl").asText()).endsWith(each.get("version").asText()));
+        .allSatisfy(each ->
+            assertThat(each.get("purl").asString()).endsWith(each.get("version").asString()));
   }
 
   @Test

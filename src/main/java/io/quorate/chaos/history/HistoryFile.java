@@ -2,10 +2,6 @@ package io.quorate.chaos.history;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -15,6 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A file with one fact per line, as JSON. Writing is thread-safe. If a run was killed, the last
@@ -24,9 +23,9 @@ public final class HistoryFile implements AutoCloseable {
   /** The most facts in a file that is read, since they must fit into memory. */
   public static final int FACTS_MAX = 20_000_000;
 
+  /** These defaults keep the order of the properties, and refuse unknown ones. */
   private static final JsonMapper JSON =
-      JsonMapper.builder()
-          .addModule(new Jdk8Module())
+      JsonMapper.builderWithJackson2Defaults()
           .addMixIn(Fact.class, FactNames.class)
           .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
           .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
@@ -97,7 +96,7 @@ public final class HistoryFile implements AutoCloseable {
         String next = in.readLine();
         try {
           facts.add(JSON.readerFor(Fact.class).readValue(line));
-        } catch (JsonProcessingException e) {
+        } catch (JacksonException e) {
           if (next != null || endsWithLineFeed(file)) {
             throw new IOException(
                 file + ": line " + number + " is not a valid fact: " + e.getOriginalMessage(), e);

@@ -1,6 +1,5 @@
 package io.quorate.net.discovery;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import tools.jackson.databind.JsonNode;
 
 /** Finds and creates secrets in the namespace of this pod. It cannot change one. Blocks. */
 public final class SecretsApi {
@@ -52,7 +52,7 @@ public final class SecretsApi {
         HttpRequest.newBuilder()
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(secret.toString()));
-    String name = secret.at("/metadata/name").asText();
+    String name = secret.at("/metadata/name").asString("");
     for (int attempt = 1; ; attempt++) {
       boolean mayRetry = attempt < ATTEMPTS_MAX;
       int pauseSeconds = Math.min(attempt, PAUSE_SECONDS_MAX);
@@ -81,7 +81,7 @@ public final class SecretsApi {
     return secret
         .path("stringData")
         .valueStream()
-        .map(value -> value.asText().getBytes(StandardCharsets.UTF_8))
+        .map(value -> value.asString("").getBytes(StandardCharsets.UTF_8))
         .allMatch(value -> stored.contains(Base64.getEncoder().encodeToString(value)));
   }
 

@@ -1,8 +1,5 @@
 package io.quorate.net.discovery;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.LogSanitizer;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -11,6 +8,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads the ordinals that the pods of a StatefulSet are to have from the Kubernetes API. The
@@ -22,7 +22,7 @@ public final class StatefulSetApi {
   private static final int FORBIDDEN = 403;
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults().build();
 
   private static final int OK = 200;
 
@@ -84,7 +84,7 @@ public final class StatefulSetApi {
       if (spec.isObject() && isIntOrMissing(replicas) && isIntOrMissing(first)) {
         return new PodOrdinals(first.asInt(0), replicas.asInt(0));
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw api.failed(LogSanitizer.sanitize(e.getOriginalMessage()));
     }
     throw api.failed("the response has no replicas");

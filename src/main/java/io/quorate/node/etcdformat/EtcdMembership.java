@@ -1,7 +1,5 @@
 package io.quorate.node.etcdformat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.datadir.MemberIdentity;
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
 
 /**
  * The members of an etcd cluster, from the same source as in the version that wrote the directory.
@@ -27,7 +26,6 @@ import java.util.TreeMap;
 final class EtcdMembership {
   private static final int REMOVE = 1;
   private static final int UPDATE = 2;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Raft's {@code ConfChange}, whose context is a member in JSON. */
   private record Change(long type, long id, Bytes context) {
@@ -59,14 +57,14 @@ final class EtcdMembership {
       found = inV2.members.isEmpty() ? found : inV2;
       found.isConsistent = found.agreesWithRaft(snapshot.get());
     }
-    found.takeRolesFrom(JSON.readTree(meta.getOrDefault("confState", Bytes.EMPTY).utf8()));
+    found.takeRolesFrom(EtcdJson.parse(meta.getOrDefault("confState", Bytes.EMPTY).utf8()));
     return found;
   }
 
   private static EtcdMembership inBackend(BoltFile store) throws IOException {
     EtcdMembership found = new EtcdMembership();
     for (Map.Entry<String, Bytes> row : BackendImport.readAll(store, "members").entrySet()) {
-      found.put(id(row.getKey()), JSON.readTree(row.getValue().utf8()));
+      found.put(id(row.getKey()), EtcdJson.parse(row.getValue().utf8()));
     }
     BackendImport.readAll(store, "members_removed").keySet().forEach(found::markRemoved);
     return found;
@@ -76,10 +74,10 @@ final class EtcdMembership {
       throws IOException {
     EtcdMembership found = new EtcdMembership();
     for (Map.Entry<String, JsonNode> dir : snapshot.v2Directory("0", "members").properties()) {
-      String attributes = dir.getValue().at("/Children/raftAttributes/Value").asText();
-      found.put(id(dir.getKey()), JSON.readTree(attributes));
+      String attributes = dir.getValue().at("/Children/raftAttributes/Value").asString("");
+      found.put(id(dir.getKey()), EtcdJson.parse(attributes));
     }
-    snapshot.v2Directory("0", "removed_members").fieldNames().forEachRemaining(found::markRemoved);
+    snapshot.v2Directory("0", "removed_members").propertyNames().forEach(found::markRemoved);
     for (Bytes entry : snapshot.suffix().memberChanges()) {
       found.apply(Change.decode(entry), backend);
     }
@@ -96,12 +94,12 @@ final class EtcdMembership {
       }
       return;
     }
-    JsonNode context = JSON.readTree(change.context().utf8());
-    List<String> urls = peerUrls(context);
+    JsonNode context = EtcdJson.parse(change.context().utf8());
+    List<String> urls = EtcdJson.peerUrls(context);
     boolean areUrlsFree =
         members.values().stream()
             .allMatch(other -> other.id() == id || Collections.disjoint(other.peerUrls(), urls));
-    if (context.path("isPromote").asBoolean()) {
+    if (context.path("isPromote").asBoolean(false)) {
       setLearner(id, false);
     } else if (change.type() == UPDATE) {
       if (present != null && areUrlsFree) {
@@ -109,7 +107,7 @@ final class EtcdMembership {
       }
     } else if (!knows(id) && areUrlsFree) {
       // The limit on learners is a setting, so only the backend shows whether it was exceeded.
-      if (!context.path("isLearner").asBoolean() || backend.knows(id)) {
+      if (!context.path("isLearner").asBoolean(false) || backend.knows(id)) {
         put(id, context);
       }
     }
@@ -135,8 +133,8 @@ final class EtcdMembership {
    * After a restore, {@code confState} is outdated, but its learners are no longer members.
    */
   private void takeRolesFrom(JsonNode confState) {
-    confState.path("learners").forEach(id -> setLearner(id.longValue(), true));
-    confState.path("voters").forEach(id -> setLearner(id.longValue(), false));
+    confState.path("learners").forEach(id -> setLearner(EtcdJson.id(id), true));
+    confState.path("voters").forEach(id -> setLearner(EtcdJson.id(id), false));
   }
 
   private void setLearner(long id, boolean isLearner) {
@@ -147,7 +145,7 @@ final class EtcdMembership {
   }
 
   private void put(long id, JsonNode member) {
-    put(id, peerUrls(member), member.path("isLearner").asBoolean());
+    put(id, EtcdJson.peerUrls(member), member.path("isLearner").asBoolean(false));
   }
 
   private void put(long id, List<String> peerUrls, boolean isLearner) {
@@ -156,10 +154,6 @@ final class EtcdMembership {
 
   private void markRemoved(String hex) {
     removed.add(id(hex));
-  }
-
-  private static List<String> peerUrls(JsonNode member) {
-    return member.path("peerURLs").valueStream().map(JsonNode::asText).sorted().toList();
   }
 
   private static long id(String hex) {

@@ -1,10 +1,5 @@
 package io.quorate.node.etcdformat;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +12,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * The {@code .snap} file from which etcd restarts, with the part of the WAL that follows it.
@@ -29,7 +26,6 @@ record RaftSnapshot(JsonNode v2Root, Set<Long> nodes, EtcdLog.Suffix suffix) {
   private static final long BYTES_MAX = 16 << 20;
 
   private static final Pattern NAME = Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})\\.snap");
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
    * The newest intact snapshot in {@code dir} that the WAL names, or else the start of the cluster.
@@ -79,9 +75,9 @@ record RaftSnapshot(JsonNode v2Root, Set<Long> nodes, EtcdLog.Suffix suffix) {
           default -> state.skip();
         }
       }
-      JsonNode root = JSON.readTree(Fields.bytes(snapshot, 1).unsafeArray()).path("Root");
+      JsonNode root = EtcdJson.parse(Fields.bytes(snapshot, 1).utf8()).path("Root");
       return Optional.of(new RaftSnapshot(root, nodes, suffix));
-    } catch (InvalidProtocolBufferException | JsonProcessingException damaged) {
+    } catch (IOException damaged) {
       return Optional.empty();
     }
   }

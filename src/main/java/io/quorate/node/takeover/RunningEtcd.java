@@ -1,10 +1,9 @@
 package io.quorate.node.takeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerUrl;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.etcdformat.EtcdJson;
 import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.platform.log.LongWork;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Checks that the members of a running etcd cluster respond and agree. It uses their peer ports,
@@ -37,8 +37,6 @@ final class RunningEtcd {
 
   /** As a revision, the current one of each member. */
   private static final long CURRENT = 0;
-
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private record Hash(long revision, long compacted, long value) {}
 
@@ -79,9 +77,7 @@ final class RunningEtcd {
     Map<Long, List<String>> listed = new LinkedHashMap<>();
     try {
       for (JsonNode each : get(member, "/members", "", ANSWER_WITHIN)) {
-        listed.put(
-            each.path("id").longValue(),
-            each.path("peerURLs").valueStream().map(JsonNode::asText).sorted().toList());
+        listed.put(EtcdJson.id(each.path("id")), EtcdJson.peerUrls(each));
       }
     } catch (IOException e) {
       silent.add(TlsContext.describeFailure(e));
@@ -155,9 +151,9 @@ final class RunningEtcd {
   private Hash hash(ClusterMember member, long revision) throws IOException {
     JsonNode hash = get(member, "/members/hashkv", "{\"revision\":" + revision + "}", hashWithin);
     return new Hash(
-        revision == CURRENT ? hash.at("/header/revision").asLong() : revision,
-        hash.path("compact_revision").asLong(),
-        hash.path("hash").asLong());
+        revision == CURRENT ? hash.at("/header/revision").asLong(0) : revision,
+        hash.path("compact_revision").asLong(0),
+        hash.path("hash").asLong(0));
   }
 
   private JsonNode get(ClusterMember member, String path, String body, Duration within)
@@ -192,7 +188,7 @@ final class RunningEtcd {
       if (response.length < 2 || !response[0].matches("(?s)HTTP/1\\.[01] 200 .*")) {
         throw new IOException(response.length < 2 ? "no HTTP response" : response[1].strip());
       }
-      return JSON.readTree(response[1]);
+      return EtcdJson.parse(response[1]);
     }
   }
 }

@@ -1,13 +1,14 @@
 package io.quorate.node.takeover;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * How long a kubelet or systemd lets a member start, as far as a {@link DryRun} can see that.
@@ -42,12 +43,13 @@ public record StartLimit(String what, long seconds, String setting, long stepSec
   public static Optional<StartLimit> find(Map<String, String> env, Programs programs) {
     try {
       if (env.containsKey(PROBES)) {
-        return Optional.of(ofProbes(new ObjectMapper().readTree(env.get(PROBES))));
+        return Optional.of(
+            ofProbes(JsonMapper.builderWithJackson2Defaults().build().readTree(env.get(PROBES))));
       }
       return env.containsKey("NOTIFY_SOCKET")
           ? ofUnit(env.getOrDefault("INVOCATION_ID", ""), programs)
           : Optional.empty();
-    } catch (IOException | NumberFormatException unreadable) {
+    } catch (IOException | JacksonException | NumberFormatException unreadable) {
       return Optional.empty();
     }
   }
@@ -57,13 +59,13 @@ public record StartLimit(String what, long seconds, String setting, long stepSec
     for (String name : List.of("startupProbe", "livenessProbe")) {
       JsonNode probe = container.path(name);
       boolean passes =
-          probe.has("tcpSocket") || probe.at("/httpGet/path").asText().startsWith("/livez");
+          probe.has("tcpSocket") || probe.at("/httpGet/path").asString("").startsWith("/livez");
       if (probe.isObject() && !passes) {
         // The defaults are those of Kubernetes.
         long period = Math.max(1, probe.path("periodSeconds").asLong(10));
         return new StartLimit(
             "the " + name,
-            probe.path("initialDelaySeconds").asLong()
+            probe.path("initialDelaySeconds").asLong(0)
                 + period * probe.path("failureThreshold").asLong(3),
             "failureThreshold",
             period);

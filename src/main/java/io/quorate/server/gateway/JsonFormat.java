@@ -1,14 +1,18 @@
 package io.quorate.server.gateway;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /** The settings for reading and writing JSON. */
 final class JsonFormat {
   /** Its own limits are off: a request has a limit of its size, and its syntax was checked. */
   static final JsonFactory FACTORY =
       JsonFactory.builder()
-          .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+          // The default pool would keep the buffers of the most calls that were ever open.
+          .recyclerPool(JsonRecyclerPools.threadLocalPool())
+          .disable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(DocumentScanner.DEPTH_MAX)

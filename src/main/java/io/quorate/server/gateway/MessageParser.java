@@ -1,7 +1,5 @@
 package io.quorate.server.gateway;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -10,10 +8,15 @@ import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.FramedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Locale;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
 
 /**
  * Parses a message in protobuf's JSON format into its wire format, in one pass without a tree: a
@@ -32,11 +35,12 @@ final class MessageParser {
   private final int end;
   private final JsonParser json;
 
-  private MessageParser(byte[] source, int start, int end) throws IOException {
+  private MessageParser(byte[] source, int start, int end) {
     this.source = source;
     this.start = start;
     this.end = end;
-    this.json = JsonFormat.FACTORY.createParser(source, start, end - start);
+    this.json =
+        JsonFormat.FACTORY.createParser(ObjectReadContext.empty(), source, start, end - start);
   }
 
   /**
@@ -57,9 +61,11 @@ final class MessageParser {
       byte[] framed = new byte[FramedMessage.PREFIX_BYTES + message.length];
       System.arraycopy(message, 0, framed, FramedMessage.PREFIX_BYTES, message.length);
       return FramedMessage.ofEncoded(framed, framed.length);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       // The scanner does not look into strings.
       throw refusal("syntax error: invalid UTF-8 in string");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -170,17 +176,17 @@ final class MessageParser {
     }
   }
 
-  private String string() throws IOException {
+  private String string() {
     check(json.currentToken() == JsonToken.VALUE_STRING);
-    return json.getText();
+    return json.getString();
   }
 
-  private BigInteger integer() throws IOException {
+  private BigInteger integer() {
     check(json.currentToken().isNumeric() || json.currentToken() == JsonToken.VALUE_STRING);
-    return IntegerText.parse(json.getText());
+    return IntegerText.parse(json.getString());
   }
 
-  private BigInteger unsigned(int bits) throws IOException {
+  private BigInteger unsigned(int bits) {
     BigInteger value = integer();
     check(value.signum() >= 0 && value.bitLength() <= bits);
     return value;

@@ -1,7 +1,5 @@
 package io.quorate.server.gateway;
 
-import com.fasterxml.jackson.core.Base64Variants;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.WireFormat;
@@ -15,6 +13,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.Base64Variants;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
 
 /**
  * Prints a message in protobuf's JSON format from its wire format, field by field without an object
@@ -36,33 +37,23 @@ final class MessagePrinter {
     }
   }
 
-  /** Writes something. Memory has none of the errors that the signature allows. */
-  private interface Writing {
-    void writeTo(JsonGenerator json) throws IOException;
-  }
-
   /** Longer values are printed in slices. A multiple of 3, so that only the last one is padded. */
   static final int SLICE_BYTES = 12 * 1024;
 
   private final ByteArrayOutputStream text = new ByteArrayOutputStream(256);
-  private final JsonGenerator json;
+  private final JsonGenerator json =
+      JsonFormat.FACTORY.createGenerator(ObjectWriteContext.empty(), text);
   private final ArrayDeque<Level> levels = new ArrayDeque<>();
   private boolean isLine;
   // What is left of a long value.
   private @Nullable ByteBuffer unprinted;
 
-  private MessagePrinter() {
-    try {
-      json = JsonFormat.FACTORY.createGenerator(text);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
+  private MessagePrinter() {}
 
   /** A printer that has begun with a message of {@code type}. */
   static MessagePrinter begin(MessageType type) {
     MessagePrinter printer = new MessagePrinter();
-    printer.write(json -> printer.open(type, 0));
+    printer.open(type, 0);
     return printer;
   }
 
@@ -77,44 +68,38 @@ final class MessagePrinter {
   static MessagePrinter beginResult(MessageType type) {
     MessagePrinter printer = new MessagePrinter();
     printer.isLine = true;
-    printer.write(json -> {
-      json.writeStartObject();
-      json.writeFieldName("result");
-      printer.open(type, 0);
-    });
+    printer.json.writeStartObject();
+    printer.json.writeName("result");
+    printer.open(type, 0);
     return printer;
   }
 
   /** The document of a refusal. */
   static BodyPart status(GrpcStatus status) {
     MessagePrinter printer = new MessagePrinter();
-    printer.write(json -> {
-      writeStatus(json, status);
-      json.close();
-    });
+    printer.writeStatus(status);
+    printer.json.close();
     return printer.take();
   }
 
   /** The last line of a stream that was refused. */
   static BodyPart error(GrpcStatus status) {
     MessagePrinter printer = new MessagePrinter();
-    printer.write(json -> {
-      json.writeStartObject();
-      json.writeFieldName("error");
-      writeStatus(json, status);
-      endLine(json);
-    });
+    printer.json.writeStartObject();
+    printer.json.writeName("error");
+    printer.writeStatus(status);
+    printer.endLine();
     return printer.take();
   }
 
-  private static void writeStatus(JsonGenerator json, GrpcStatus status) throws IOException {
+  private void writeStatus(GrpcStatus status) {
     json.writeStartObject();
-    json.writeNumberField("code", status.code().number());
-    json.writeStringField("message", status.text());
+    json.writeNumberProperty("code", status.code().number());
+    json.writeStringProperty("message", status.text());
     json.writeEndObject();
   }
 
-  private static void endLine(JsonGenerator json) throws IOException {
+  private void endLine() {
     json.writeEndObject();
     json.writeRaw('\n');
     json.close();
@@ -127,14 +112,6 @@ final class MessagePrinter {
     return in;
   }
 
-  private void write(Writing writing) {
-    try {
-      writing.writeTo(json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /** The text since the last call. */
   BodyPart take() {
     byte[] part = text.toByteArray();
@@ -144,14 +121,12 @@ final class MessagePrinter {
 
   /** Ends the message; returns the rest of its text. */
   BodyPart end() {
-    write(out -> {
-      close();
-      if (isLine) {
-        endLine(out);
-      } else {
-        out.close();
-      }
-    });
+    close();
+    if (isLine) {
+      endLine();
+    } else {
+      json.close();
+    }
     return take();
   }
 
@@ -182,13 +157,13 @@ final class MessagePrinter {
     }
   }
 
-  private void open(MessageType type, int outerLimit) throws IOException {
+  private void open(MessageType type, int outerLimit) {
     json.writeStartObject();
     levels.addLast(new Level(type, outerLimit));
   }
 
   /** Closes the innermost message; returns the end of the one around it. */
-  private int close() throws IOException {
+  private int close() {
     Level closed = levels.removeLast();
     if (closed.list != null) {
       json.writeEndArray();
@@ -204,7 +179,7 @@ final class MessagePrinter {
       if (level.list != null) {
         json.writeEndArray();
       }
-      json.writeFieldName(field.name());
+      json.writeName(field.name());
       level.list = field.isRepeated() ? field : null;
       if (field.isRepeated()) {
         json.writeStartArray();
@@ -237,7 +212,7 @@ final class MessagePrinter {
     }
   }
 
-  private void bytes(ByteBuffer value) throws IOException {
+  private void bytes(ByteBuffer value) {
     if (value.remaining() > SLICE_BYTES) {
       json.writeRawValue("\"");
       json.flush();

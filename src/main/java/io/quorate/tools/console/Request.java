@@ -2,9 +2,6 @@ package io.quorate.tools.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpExchange;
 import io.quorate.tools.console.Failure.Code;
@@ -14,6 +11,11 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The parameters of a request: those of the query for GET, and for POST those of a JSON object of
@@ -23,7 +25,7 @@ final class Request {
   private static final int BODY_BYTES_MAX = 8 << 20;
   private static final int PARAMETERS_MAX = 32;
   private static final JsonFactory JSON =
-      JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build();
+      JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES).build();
 
   private final Map<String, String> parameters = new HashMap<>();
 
@@ -58,16 +60,17 @@ final class Request {
   }
 
   private void addJson(byte[] body) {
-    try (JsonParser in = JSON.createParser(body)) {
+    try (JsonParser in = JSON.createParser(ObjectReadContext.empty(), body)) {
       if (in.nextToken() == JsonToken.START_OBJECT) {
-        while (in.nextToken() == JsonToken.FIELD_NAME && in.nextToken() == JsonToken.VALUE_STRING) {
-          add(in.currentName(), in.getText());
+        while (in.nextToken() == JsonToken.PROPERTY_NAME
+            && in.nextToken() == JsonToken.VALUE_STRING) {
+          add(in.currentName(), in.getString());
         }
         if (in.currentToken() == JsonToken.END_OBJECT && in.nextToken() == null) {
           return;
         }
       }
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       // Its message would quote the body, which may contain a password.
       throw bad("the body is not JSON");
     }

@@ -1,9 +1,5 @@
 package io.quorate.tools.utl;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.SecretsApi;
@@ -21,6 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** {@code quorate utl chart-secrets}, the job in {@code k8s/chart/templates/secrets.yaml}. */
 @Command(
@@ -47,8 +47,9 @@ final class ChartSecretsCommand implements Callable<Integer> {
   public Integer call() throws GeneralSecurityException {
     try {
       Plan plan =
-          new ObjectMapper()
+          JsonMapper.builderWithJackson2Defaults()
               .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+              .build()
               .readValue(json, Plan.class);
       SecretsApi api = new SecretsApi(DiscoverySettings.load(), System.getenv());
       // Of two jobs at once, one fails at the first secret of a CA, so that CAs are never mixed.
@@ -57,7 +58,7 @@ final class ChartSecretsCommand implements Callable<Integer> {
         spec.commandLine().getOut().println("created the secret " + name(secret));
       }
       return 0;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "cannot read the plan; use the chart and the image of one release");
     } catch (DiscoveryException e) {
@@ -114,6 +115,6 @@ final class ChartSecretsCommand implements Callable<Integer> {
   }
 
   private static String name(ObjectNode secret) {
-    return secret.path("metadata").path("name").asText();
+    return secret.path("metadata").path("name").asString("");
   }
 }

@@ -2,8 +2,6 @@ package io.quorate.client.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.client.wire.ChannelSettings.Timeouts;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -15,6 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.convert.DurationStyle;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The metadata for IDEs is not generated, so this keeps it true. */
 class MetadataTest {
@@ -23,7 +23,7 @@ class MetadataTest {
   MetadataTest() throws IOException {
     Path file = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
     for (JsonNode property : new ObjectMapper().readTree(file.toFile()).get("properties")) {
-      described.put(property.get("name").asText(), property);
+      described.put(property.get("name").asString(), property);
     }
   }
 
@@ -47,7 +47,7 @@ class MetadataTest {
     expected.put("management.health.quorate.enabled", "java.lang.Boolean");
     expected.put("management.health.quorate.timeout", "java.time.Duration");
     Map<String, String> actual = new TreeMap<>();
-    described.forEach((name, property) -> actual.put(name, property.get("type").asText()));
+    described.forEach((name, property) -> actual.put(name, property.get("type").asString()));
     assertThat(actual).isEqualTo(expected);
   }
 
@@ -59,7 +59,8 @@ class MetadataTest {
             "management.health.quorate.timeout", QuorateHealthAutoConfiguration.TIMEOUT)
         .forEach((name, timeout) ->
             assertThat(
-                    DurationStyle.detectAndParse(described.get(name).get("defaultValue").asText()))
+                    DurationStyle.detectAndParse(
+                        described.get(name).get("defaultValue").asString()))
                 .isEqualTo(timeout));
   }
 

@@ -1,7 +1,5 @@
 package io.quorate.node.etcdformat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
@@ -13,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Writes data directories of etcd in states that are hard to catch a real member in. */
 public final class EtcdDirs {

@@ -2,7 +2,6 @@ package io.quorate.node.takeover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.WaitLimit;
 import io.quorate.server.rpc.Rpc;
 import io.quorate.testkit.OlderEtcd;
@@ -27,6 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
 
 /** Compares the permission rules of etcd 3.5.16 with Quorate's, and with the dry run's warning. */
 @Tag("takeover")
@@ -147,7 +147,7 @@ class PermissionRulesIT {
 
   private Set<String> refused(ServerProcess member) throws Exception {
     String login = call(member, "auth/authenticate", "{name:'app',password:'p'}", "");
-    String token = new ObjectMapper().readTree(login).get("token").asText();
+    String token = new ObjectMapper().readTree(login).get("token").asString();
     Set<String> refused = new TreeSet<>();
     for (Map.Entry<String, String> user : Map.of("nobody", "", "app", token).entrySet()) {
       for (String line : CALLS.lines().toList()) {

@@ -104,6 +104,15 @@ class MessageFormatTest {
   }
 
   @Test
+  void escapesSurrogatesButNoSlashes() {
+    byte[] bytes = Member.newBuilder().setName("/\ud83d\ude00").build().toByteArray();
+    BodyPart text =
+        MessagePrinter.message(MessageType.of(Member.getDescriptor()), bytes, 0, bytes.length);
+    assertThat(new String(text.unsafeArray(), 0, text.length(), StandardCharsets.UTF_8))
+        .isEqualTo("{\"name\":\"/\\uD83D\\uDE00\"}");
+  }
+
+  @Test
   void parsesEnumsByNameAndByNumber() throws Exception {
     byte[] text = "{\"filters\":[\"NODELETE\",0]}".getBytes(StandardCharsets.UTF_8);
     MessageType type = MessageType.of(WatchCreateRequest.getDescriptor());

@@ -3,10 +3,6 @@ package io.quorate.server.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -47,6 +43,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A client that decodes the responses of one member, in any of its protocols. It reads only when it
@@ -56,11 +59,13 @@ final class WireClient implements AutoCloseable {
   private static final HttpClient HTTP =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private static final ObjectMapper JSON =
-      new ObjectMapper(
-          JsonFactory.builder()
-              .streamReadConstraints(
-                  StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
-              .build());
+      JsonMapper.builder(
+              JsonFactory.builder()
+                  .streamReadConstraints(
+                      StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+                  .build())
+          .disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
   private static final Pattern WEB_STATUS =
       Pattern.compile("grpc-status:(\\d+)\r\ngrpc-message:(.*)\r\n");
 
@@ -172,8 +177,11 @@ final class WireClient implements AutoCloseable {
     }
     var parser = JSON.createParser(response.body());
     return () -> {
-      JsonNode document = parser.nextToken() == null ? null : JSON.readTree(parser);
-      return document == null ? null : message(document, type);
+      try {
+        return parser.nextToken() == null ? null : message(JSON.readTree(parser), type);
+      } catch (JacksonException e) {
+        throw new IOException(e);
+      }
     };
   }
 
@@ -269,7 +277,7 @@ final class WireClient implements AutoCloseable {
     JsonNode status = document.has("error") ? document.get("error") : document;
     if (status.has("code")) {
       throw Status.fromCodeValue(status.get("code").intValue())
-          .withDescription(status.get("message").textValue())
+          .withDescription(status.get("message").stringValue())
           .asRuntimeException();
     }
     return parse(
@@ -293,14 +301,14 @@ final class WireClient implements AutoCloseable {
   private static Object value(JsonNode json, FieldDescriptor field, Message.Builder owner) {
     return switch (field.getJavaType()) {
       case MESSAGE -> parse(json, owner.newBuilderForField(field));
-      case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(json.textValue()));
+      case BYTE_STRING -> ByteString.copyFrom(Base64.getDecoder().decode(json.stringValue()));
       case LONG ->
           field.getType() == FieldDescriptor.Type.UINT64
-              ? Long.parseUnsignedLong(json.textValue())
-              : Long.parseLong(json.textValue());
-      case ENUM -> field.getEnumType().findValueByName(json.textValue());
+              ? Long.parseUnsignedLong(json.stringValue())
+              : Long.parseLong(json.stringValue());
+      case ENUM -> field.getEnumType().findValueByName(json.stringValue());
       case BOOLEAN -> json.booleanValue();
-      case STRING -> json.textValue();
+      case STRING -> json.stringValue();
       default -> throw new AssertionError("no value for " + field);
     };
   }

@@ -2,7 +2,6 @@ package io.quorate.tools.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.quorate.chaos.ChaosMain;
 import io.quorate.platform.process.CommandRunner;
 import io.quorate.server.config.GivenFlags;
@@ -21,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
+import tools.jackson.databind.node.StringNode;
 
 /** No parser of flags, variables or files changes a secret. {@link VerbatimSecretsIT} logs in. */
 class VerbatimSecretsTest {
@@ -111,7 +111,7 @@ class VerbatimSecretsTest {
             discovery-user: root
             discovery-password: %s
             """
-                .formatted(TextNode.valueOf(secret)));
+                .formatted(StringNode.valueOf(secret)));
     assertThat(password(List.of("--config-file=" + file), Map.of())).isEqualTo(secret);
   }
 

@@ -4,8 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.Bytes;
 import io.quorate.base.WaitLimit;
 import java.io.BufferedReader;
@@ -23,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A console, and the requests that its page would make. */
 final class ApiClient implements AutoCloseable {
@@ -76,12 +76,12 @@ final class ApiClient implements AutoCloseable {
 
   /** The texts at {@code pointer} within each element of an array. */
   static List<String> texts(JsonNode array, String pointer) {
-    return array.valueStream().map(each -> each.at(pointer).asText()).toList();
+    return array.valueStream().map(each -> each.at(pointer).asString()).toList();
   }
 
   /** The code of the error; empty for a success. */
   static String error(JsonNode response) {
-    return response.at("/error/code").asText();
+    return response.at("/error/code").asString();
   }
 
   /** Reads a route with names and values in turn. */
@@ -139,7 +139,7 @@ final class ApiClient implements AutoCloseable {
     Map<String, String> pairs = new LinkedHashMap<>();
     for (int at = 0; at < parameters.length; at += 2) {
       Object value = parameters[at + 1];
-      pairs.put((String) parameters[at], value instanceof JsonNode n ? n.asText() : "" + value);
+      pairs.put((String) parameters[at], value instanceof JsonNode n ? n.asString() : "" + value);
     }
     return pairs;
   }

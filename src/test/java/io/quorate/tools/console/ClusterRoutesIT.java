@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Auth.Permission;
@@ -46,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The routes for members, maintenance and users, over HTTP. */
 @Tag("console")
@@ -117,7 +117,7 @@ class ClusterRoutesIT {
     for (int to : new int[] {1, 0}) {
       JsonNode id = healthy.at("/members/" + to + "/id");
       assertThat(error(api.post("move-leader", "member", id))).isEmpty();
-      api.overview(all -> all.at("/members/" + to + "/role").asText().equals("leader"));
+      api.overview(all -> all.at("/members/" + to + "/role").asString().equals("leader"));
     }
     JsonNode former = healthy.at("/members/0/id");
     Events events = own(api.watch("key", b64("after")));
@@ -128,12 +128,13 @@ class ClusterRoutesIT {
             all.has("leader")
                 && !all.get("leader").equals(former)
                 && texts(all.get("members"), "/up").equals(List.of("false", "true", "true")));
-    assertThat(degraded.at("/members/0/reasonCode").asText()).isEqualTo("unavailable");
+    assertThat(degraded.at("/members/0/reasonCode").asString()).isEqualTo("unavailable");
     assertThat(degraded.at("/leaderChanges/0/to")).isEqualTo(degraded.get("leader"));
-    assertThat(texts(degraded.get("leaderChanges"), "/from")).contains(former.asText());
+    assertThat(texts(degraded.get("leaderChanges"), "/from")).contains(former.asString());
     await().ignoreExceptions().until(() -> get(last.put("after", "loss")) != null);
-    assertThat(api.get("value", "key", b64("after")).at("/value/text").asText()).isEqualTo("loss");
-    assertThat(events.next("changes").at("/changes/0/preview").asText()).isEqualTo("loss");
+    assertThat(api.get("value", "key", b64("after")).at("/value/text").asString())
+        .isEqualTo("loss");
+    assertThat(events.next("changes").at("/changes/0/preview").asString()).isEqualTo("loss");
     assertThat(error(api.post("defragment", "member", former))).isEqualTo("unavailable");
   }
 
@@ -153,7 +154,7 @@ class ClusterRoutesIT {
         early.overview(all ->
             !all.has("leader")
                 && texts(all.get("members"), "/up").equals(List.of("false", "false", "true")));
-    assertThat(alone.at("/members/0/reason").asText())
+    assertThat(alone.at("/members/0/reason").asString())
         .isEqualTo(members.get(0).url() + ": " + SystemError.ECONNREFUSED.text());
     for (ApiClient api : List.of(early, own(new ApiClient(endpoints)))) {
       api.overview(all -> all.at("/members/2/up").asBoolean());
@@ -161,7 +162,8 @@ class ClusterRoutesIT {
       assertThat(texts(tree.get("children"), "/name")).containsExactly("app/");
       assertThat(tree.get("staleFrom")).isEqualTo(alone.at("/members/2/name"));
       assertThat(api.get("search", "part", b64("k")).get("keys")).hasSize(1);
-      assertThat(api.get("value", "key", b64("/app/k")).at("/value/text").asText()).isEqualTo("v");
+      assertThat(api.get("value", "key", b64("/app/k")).at("/value/text").asString())
+          .isEqualTo("v");
       assertThat(error(api.get("history", "key", b64("/app/k")))).isEqualTo("no_leader");
       assertThat(error(api.get("watch"))).isEqualTo("no_leader");
     }
@@ -183,9 +185,9 @@ class ClusterRoutesIT {
     assertThat(writes(all, "rows/0")).isGreaterThanOrEqualTo(6);
     members.get(0).kill().run();
     JsonNode rest = api.get("top");
-    assertThat(rest.at("/members/0/reason").asText()).isNotEmpty();
+    assertThat(rest.at("/members/0/reason").asString()).isNotEmpty();
     assertThat(writes(rest, "rows/0")).isGreaterThanOrEqualTo(4);
-    await().until(() -> api.get("usage").at("/total/keys").asText(), "2"::equals);
+    await().until(() -> api.get("usage").at("/total/keys").asString(), "2"::equals);
   }
 
   /** The rate of a row times the longest window, which is at least its number of writes. */
@@ -247,9 +249,9 @@ class ClusterRoutesIT {
             .at("/members/0");
     assertThat(sizes.get("counted"))
         .isEqualTo(sizes.get(product.equals("etcd") ? "dbSize" : "dbSizeInUse"));
-    assertThat(api.post("defragment", "member", id).get("message").asText())
+    assertThat(api.post("defragment", "member", id).get("message").asString())
         .matches("Defragmented .* from .*B to .*B\\.");
-    assertThat(api.post("disarm", "member", id, "type", "NOSPACE").get("message").asText())
+    assertThat(api.post("disarm", "member", id, "type", "NOSPACE").get("message").asString())
         .startsWith("Disarmed");
     assertThat(api.get("overview").get("alarms")).isEmpty();
     assertThat(error(api.post("put", "key", b64("k"), "modRevision", 0, "text", "v"))).isEmpty();
@@ -281,12 +283,13 @@ class ClusterRoutesIT {
     assertThat(error(api.get("tree", "prefix", b64("app/")))).isEmpty();
     assertThat(error(api.get("tree"))).isEqualTo("denied");
     assertThat(error(api.get("access"))).isEqualTo("denied");
-    assertThat(api.get("rights").at("/roles/0/permissions/0/key/text").asText()).isEqualTo("app/");
-    assertThat(api.get("prefix", "prefix", b64("app/")).get("count").asText()).isEqualTo("0");
+    assertThat(api.get("rights").at("/roles/0/permissions/0/key/text").asString())
+        .isEqualTo("app/");
+    assertThat(api.get("prefix", "prefix", b64("app/")).get("count").asString()).isEqualTo("0");
     assertThat(error(api.get("prefix"))).isEqualTo("denied");
     assertThat(error(api.post("put", "key", b64("app/k"), "modRevision", 0, "text", "")))
         .isEqualTo("denied");
-    assertThat(own(api.watch()).next("error").get("code").asText()).isEqualTo("denied");
+    assertThat(own(api.watch()).next("error").get("code").asString()).isEqualTo("denied");
 
     Events events = own(api.watch("prefix", b64("app/")));
     events.next("ready");
@@ -294,7 +297,7 @@ class ClusterRoutesIT {
     events.next("error");
     JsonNode access = api.get("access");
     assertThat(texts(access.get("users"), "/roles/0")).containsExactly("app", "root");
-    assertThat(access.at("/roles/0/permissions/0/scope").asText()).isEqualTo("prefix");
+    assertThat(access.at("/roles/0/permissions/0/scope").asString()).isEqualTo("prefix");
     api.overview(all -> all.at("/members/0/up").asBoolean());
     await().until(() -> api.post("logout").get("login").asBoolean());
     assertThat(api.get("overview").at("/members/0/up").asBoolean()).isFalse();
@@ -304,9 +307,9 @@ class ClusterRoutesIT {
     ApiClient refused = own(new ApiClient(member.url(), "--user=root:wrong"));
     await()
         .until(
-            () -> refused.get("session").path("loginMessage").asText(),
+            () -> refused.get("session").path("loginMessage").asString(),
             text -> text.contains("invalid user"));
-    assertThat(refused.get("overview").at("/problem/code").asText()).isEqualTo("login");
+    assertThat(refused.get("overview").at("/problem/code").asString()).isEqualTo("login");
   }
 
   @Test
@@ -348,7 +351,7 @@ class ClusterRoutesIT {
         own(new ApiClient(socket))
             .overview(all -> all.at("/members/0/up").asBoolean())
             .at("/members/0");
-    assertThat(member.get("metricsReason").asText()).contains("Unix socket");
+    assertThat(member.get("metricsReason").asString()).contains("Unix socket");
     assertThat(member.has("heapUsed")).isFalse();
   }
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.base.Bytes;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
 
 /** The routes for keys and leases, over HTTP. */
 @Tag("slow")
@@ -89,7 +89,7 @@ class KeyRoutesTest extends StoreFixture {
             plan.get("since"),
             "exact",
             1);
-    assertThat(done.get("message").asText())
+    assertThat(done.get("message").asString())
         .contains("1 key, and skipped 1 (written since the preview)");
     assertThat(stored("/r/1").valueText()).isEqualTo("old");
     assertThat(stored("/r/2").valueText()).isEqualTo("new");
@@ -109,7 +109,7 @@ class KeyRoutesTest extends StoreFixture {
 
     JsonNode refused =
         api.post("revert", "prefix", prefix, "revision", then, "since", since, "expected", writes);
-    assertThat(refused.at("/error/message").asText()).contains("2 keys to write, but now has 1");
+    assertThat(refused.at("/error/message").asString()).contains("2 keys to write, but now has 1");
     assertThat(get(client.get("/e/plain"))).isEmpty();
   }
 
@@ -119,8 +119,8 @@ class KeyRoutesTest extends StoreFixture {
     JsonNode first = api.get("tree", "prefix", b64("/"), "limit", 2);
     JsonNode second = api.get("tree", "prefix", b64("/"), "from", first.get("next"));
     assertThat(texts(first.get("children"), "/name")).containsExactly("a/", "b");
-    assertThat(first.at("/children/0/prefix/b64").asText()).isEqualTo(b64("/a/"));
-    assertThat(first.at("/children/1/version").textValue()).isEqualTo("1");
+    assertThat(first.at("/children/0/prefix/b64").asString()).isEqualTo(b64("/a/"));
+    assertThat(first.at("/children/1/version").stringValue()).isEqualTo("1");
     assertThat(texts(second.get("children"), "/name")).containsExactly("c/");
     assertThat(second.has("next")).isFalse();
     assertThat(texts(api.get("search", "part", b64("deep")).get("keys"), "/key/text"))
@@ -133,10 +133,10 @@ class KeyRoutesTest extends StoreFixture {
     Bytes key = Bytes.utf8("<b>\u202e\n").concat(BINARY).concat(Bytes.utf8("k".repeat(20_000)));
     get(client.put(key, BINARY));
     JsonNode listed = api.get("tree").at("/children/0/key");
-    assertThat(listed.get("b64").asText()).isEqualTo(b64(key));
-    assertThat(listed.get("text").asText()).matches("<b>[ -~]{1,1100}…");
+    assertThat(listed.get("b64").asString()).isEqualTo(b64(key));
+    assertThat(listed.get("text").asString()).matches("<b>[ -~]{1,1100}…");
     JsonNode value = api.post("value", "key", b64(key), "format", "text").get("value");
-    assertThat(value.get("text").asText()).matches("a[ -~]+");
+    assertThat(value.get("text").asString()).matches("a[ -~]+");
     assertThat(value.get("editable").asBoolean()).isFalse();
     assertThat(error(api.get("value", "key", b64("none")))).isEqualTo("not_found");
   }
@@ -147,10 +147,10 @@ class KeyRoutesTest extends StoreFixture {
     long revision = put("large", large);
     JsonNode value = api.get("value", "key", b64("large")).get("value");
     assertThat(value.get("truncated").asBoolean()).isTrue();
-    assertThat(value.get("text").asText().length()).isEqualTo(256 * 1024);
+    assertThat(value.get("text").asString().length()).isEqualTo(256 * 1024);
     assertThat(api.get("value", "key", b64("large"), "full", 1).at("/value/truncated").asBoolean())
         .isFalse();
-    String text = api.get("edit", "key", b64("large")).get("text").asText();
+    String text = api.get("edit", "key", b64("large")).get("text").asString();
     api.post("put", "key", b64("large"), "modRevision", revision, "text", "é" + text);
     assertThat(stored("large").valueText().equals("é" + large)).isTrue();
     JsonNode edited = api.get("diff", "key", b64("large"), "from", revision);
@@ -173,7 +173,7 @@ class KeyRoutesTest extends StoreFixture {
     assertThat(older.at("/changes/0/modRevision").asLong()).isEqualTo(first);
     JsonNode lines = api.get("diff", "key", b64("k"), "from", first, "to", second).get("lines");
     assertThat(texts(lines, "/op")).containsExactly("@", " ", " ", " ", "-", "+", " ");
-    assertThat(lines.at("/5/text").asText()).contains("\"f\": 7");
+    assertThat(lines.at("/5/text").asString()).contains("\"f\": 7");
     assertThat(lines.at("/5/to").asInt()).isEqualTo(7);
     assertThat(api.get("diff", "key", b64("k"), "from", second).get("added").asInt()).isOne();
   }
@@ -190,7 +190,7 @@ class KeyRoutesTest extends StoreFixture {
     put("k", object.formatted(5));
 
     JsonNode value = api.get("value", "key", b64("k"), "format", format).get("value");
-    assertThat(value.get("text").asText())
+    assertThat(value.get("text").asString())
         .contains("folded", "web", "replicas")
         .doesNotContain("kubectl", "b: 1", "\"b\"");
     assertThat(value.get("foldable").asBoolean()).isTrue();
@@ -204,7 +204,7 @@ class KeyRoutesTest extends StoreFixture {
                   .toString())
           .contains("kubectl5");
     }
-    assertThat(api.get("edit", "key", b64("k")).get("text").asText())
+    assertThat(api.get("edit", "key", b64("k")).get("text").asString())
         .isEqualTo(object.formatted(5));
   }
 
@@ -228,7 +228,7 @@ class KeyRoutesTest extends StoreFixture {
     long kept = get(client.put(Bytes.utf8("k"), BINARY)).revision();
     IntStream.range(0, 5).forEach(i -> put("other", "v"));
     long newest = put("k", "new");
-    assertThat(api.post("compact", "revision", newest - 1).get("message").asText())
+    assertThat(api.post("compact", "revision", newest - 1).get("message").asString())
         .contains("" + (newest - 1));
     JsonNode retired = api.get("value", "key", b64("k"), "revision", gone);
     assertThat(error(retired)).isEqualTo(usesEtcd() ? "compacted" : "");
@@ -273,13 +273,13 @@ class KeyRoutesTest extends StoreFixture {
   void writesOnlyOverTheRevisionThatWasSeenAndKeepsTheLease() {
     String key = b64("k");
     JsonNode created = api.post("put", "key", key, "modRevision", 0, "text", "one");
-    assertThat(created.get("message").asText()).startsWith("Created k at revision");
+    assertThat(created.get("message").asString()).startsWith("Created k at revision");
     long lease = get(client.leases().grant(Duration.ofHours(1)));
     long raced = get(client.put(Put.of("k", "two").withLease(lease))).revision();
     for (Object seen : List.of(0, created.get("revision"))) {
       JsonNode lost = api.post("put", "key", key, "modRevision", seen, "text", "lost");
       assertThat(error(lost)).isEqualTo("conflict");
-      assertThat(lost.at("/error/message").asText())
+      assertThat(lost.at("/error/message").asString())
           .contains(seen.equals(0) ? "already exists" : "was changed at revision " + raced);
       assertThat(lost.at("/current/modRevision").asLong()).isEqualTo(raced);
     }
@@ -336,12 +336,12 @@ class KeyRoutesTest extends StoreFixture {
     ids.forEach(id -> get(client.leases().grant(id, Duration.ofHours(1))));
     get(client.put(Put.of("k", "v").withLease(LARGE_ID)));
     JsonNode id = api.get("value", "key", b64("k")).get("lease");
-    assertThat(id.textValue()).isEqualTo("4000000000000001");
+    assertThat(id.stringValue()).isEqualTo("4000000000000001");
     JsonNode lease = api.get("lease", "id", id);
     assertThat(texts(lease.get("keys"), "/text")).containsExactly("k");
-    assertThat(lease.get("grantedTtl").textValue()).isEqualTo("3600");
+    assertThat(lease.get("grantedTtl").stringValue()).isEqualTo("3600");
     JsonNode page = api.get("leases", "limit", 2);
-    assertThat(texts(page.get("leases"), "/id")).containsExactly("7", id.asText());
+    assertThat(texts(page.get("leases"), "/id")).containsExactly("7", id.asString());
     assertThat(texts(api.get("leases", "from", page.get("next")).get("leases"), "/id"))
         .containsExactly("fffffffffffffffe");
     ids.forEach(each -> get(client.leases().revoke(each)));
@@ -385,7 +385,7 @@ class KeyRoutesTest extends StoreFixture {
       JsonNode ready = all.next("ready");
       assertThat(ready.get("revision").asLong()).isEqualTo(compacted);
       assertThat(ready.get("now").asLong()).isEqualTo(last);
-      assertThat(all.next("changes").at("/changes/0/key/text").asText()).isEqualTo("past/a");
+      assertThat(all.next("changes").at("/changes/0/key/text").asString()).isEqualTo("past/a");
       assertThat(resumed.next("ready").get("revision").asLong()).isEqualTo(first);
       assertThat(texts(resumed.next("changes").get("changes"), "/key/text"))
           .containsExactly("past/b");
@@ -417,7 +417,7 @@ class KeyRoutesTest extends StoreFixture {
   void tellsWhenAKeyWasLastChanged() {
     long revision = put("k", "v");
     assertThat(api.get("changed", "key", b64("k")).get("modRevision").asLong()).isEqualTo(revision);
-    assertThat(api.get("changed", "key", b64("none")).get("modRevision").asText()).isEqualTo("0");
+    assertThat(api.get("changed", "key", b64("none")).get("modRevision").asString()).isEqualTo("0");
   }
 
   @Test
@@ -444,7 +444,7 @@ class KeyRoutesTest extends StoreFixture {
       assertThat(error(api.get("top"))).isEqualTo("unsupported");
       return;
     }
-    assertThat(usage.at("/total/keys").textValue()).isEqualTo("3");
+    assertThat(usage.at("/total/keys").stringValue()).isEqualTo("3");
     assertThat(texts(usage.get("prefixes"), "/prefix/text"))
         .containsExactly("space/a/", "space/b/");
     assertThat(texts(usage.get("largest"), "/size")).containsExactly("5", "5", "5");

@@ -3,8 +3,6 @@ package io.quorate.tools.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.ResponseHeader;
@@ -13,6 +11,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 class TimelineTest {
   private static final String PAGE =

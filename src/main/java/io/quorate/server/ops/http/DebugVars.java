@@ -1,6 +1,5 @@
 package io.quorate.server.ops.http;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.quorate.core.raft.RoleKind;
 import io.quorate.node.Node;
@@ -15,6 +14,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * Renders the response of {@code /debug/vars}: the JSON object of etcd, whose numbers of Go's
@@ -47,7 +47,7 @@ final class DebugVars {
   }
 
   private static String quote(String text) {
-    return '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    return '"' + String.valueOf(JsonStringEncoder.getInstance().quoteAsCharArray(text)) + '"';
   }
 
   private static long fileDescriptors() {

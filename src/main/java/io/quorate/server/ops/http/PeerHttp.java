@@ -1,21 +1,20 @@
 package io.quorate.server.ops.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.grpc.HttpAccess;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * The paths of etcd's peer port that operators and health checks use: {@code /version}, {@code
@@ -68,29 +67,27 @@ public final class PeerHttp implements HttpRoutes {
 
   private void members(Reply reply) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = JSON.createGenerator(text)) {
+    try (JsonGenerator out = JSON.createGenerator(ObjectWriteContext.empty(), text)) {
       out.writeStartArray();
       for (ClusterMember member : state.members()) {
         member(out, member);
       }
       out.writeEndArray();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     HttpReplies.send(reply, HttpReplies.JSON, clusterId(), text + "\n");
   }
 
   /** Writes a member as etcd does, without empty fields. */
-  private static void member(JsonGenerator out, ClusterMember member) throws IOException {
+  private static void member(JsonGenerator out, ClusterMember member) {
     out.writeStartObject();
-    out.writeFieldName("id");
+    out.writeName("id");
     out.writeNumber(Long.toUnsignedString(member.id()));
     array(out, "peerURLs", member.peerUrls());
     if (member.learner()) {
-      out.writeBooleanField("isLearner", true);
+      out.writeBooleanProperty("isLearner", true);
     }
     if (!member.name().isEmpty()) {
-      out.writeStringField("name", member.name());
+      out.writeStringProperty("name", member.name());
     }
     if (!member.clientUrls().isEmpty()) {
       array(out, "clientURLs", member.clientUrls());
@@ -98,8 +95,8 @@ public final class PeerHttp implements HttpRoutes {
     out.writeEndObject();
   }
 
-  private static void array(JsonGenerator out, String name, List<String> texts) throws IOException {
-    out.writeArrayFieldStart(name);
+  private static void array(JsonGenerator out, String name, List<String> texts) {
+    out.writeArrayPropertyStart(name);
     for (String text : texts) {
       out.writeString(text);
     }

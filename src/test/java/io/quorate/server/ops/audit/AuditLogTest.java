@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.ManagedChannel;
 import io.quorate.base.GoText;
 import io.quorate.base.WaitLimit;
@@ -44,6 +41,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What a member writes to its audit log. Each test reads the file after a clean stop. */
 @Tag("slow")
@@ -92,9 +92,11 @@ class AuditLogTest {
   private List<String> summaries() throws IOException {
     List<String> summaries = new ArrayList<>();
     for (JsonNode line : finish()) {
-      assertThat(line.get("remote").asText()).matches("127\\.0\\.0\\.1:\\d+");
+      assertThat(line.get("remote").asString()).matches("127\\.0\\.0\\.1:\\d+");
       String head =
-          line.get("method").asText().replaceAll(".*/", "") + " " + line.get("outcome").asText();
+          line.get("method").asString().replaceAll(".*/", "")
+              + " "
+              + line.get("outcome").asString();
       ((ObjectNode) line).remove(List.of("ts", "method", "remote", "outcome", "status"));
       ((ObjectNode) line).remove(List.of("request_bytes", "response_bytes", "duration_us"));
       summaries.add(head + " " + line.toString().replace("\"", ""));
@@ -294,10 +296,10 @@ class AuditLogTest {
 
     List<JsonNode> lines = finish();
     assertThat(text()).matches("[ -~\u00e4\n]*");
-    String odd = lines.get(0).at("/writes/0/key").asText();
+    String odd = lines.get(0).at("/writes/0/key").asString();
     assertThat(odd).isEqualTo("<a>\\\"\\\\\\n\\x1b\\xff\u00e4\\u202e");
     assertThat(GoText.unquote('"' + odd + '"')).hasSize(13);
-    assertThat(lines.get(2).at("/writes/0/key").asText()).isEqualTo("k".repeat(1024) + "\\...");
+    assertThat(lines.get(2).at("/writes/0/key").asString()).isEqualTo("k".repeat(1024) + "\\...");
     JsonNode txn = lines.get(3);
     assertThat(txn.toString().length()).isLessThan(AuditLine.CHARS_MAX + 2000);
     assertThat(txn.get("writes").toString()).isEqualTo("[{\"op\":\"put\",\"key\":\"big\"}]");
@@ -325,8 +327,8 @@ class AuditLogTest {
     List<JsonNode> writes = new ArrayList<>();
     lines.forEach(line -> line.get("writes").forEach(writes::add));
     assertThat(writes).hasSameSizeAs(keys).doesNotHaveDuplicates();
-    assertThat(writes.get(100).get("key").asText()).isEqualTo("/app/config");
-    assertThat(writes.get(101).get("key_sha256").asText())
+    assertThat(writes.get(100).get("key").asString()).isEqualTo("/app/config");
+    assertThat(writes.get(101).get("key_sha256").asString())
         .isEqualTo("1c8123314be794fecd4622dd336c932c8c1592f8e3aa12eebf2e98aba92efd11");
   }
 

@@ -2,8 +2,6 @@ package io.quorate.server.ops.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateOptions;
 import io.quorate.testkit.ArabicDigits;
@@ -22,6 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** Debugs one member over HTTP. */
 @Tag("slow")
@@ -51,20 +51,19 @@ class DebugPagesTest {
   @ExtendWith(ArabicDigits.class)
   void varsHaveTheNamesOfEtcd() throws Exception {
     JsonNode vars = new ObjectMapper().readTree(get(200, "/debug/vars"));
-    assertThat(vars.fieldNames())
-        .toIterable()
+    assertThat(vars.propertyNames())
         .containsExactly("cmdline", "file_descriptor_limit", "memstats", "raft.status");
-    assertThat(vars.get("cmdline").get(0).asText()).contains("java");
+    assertThat(vars.get("cmdline").get(0).asString()).contains("java");
     assertThat(vars.get("file_descriptor_limit").asLong()).isPositive();
     assertThat(vars.get("memstats").get("HeapInuse").asLong()).isPositive();
     JsonNode raft = vars.get("raft.status");
-    String member = raft.get("id").asText();
-    assertThat(raft.get("raftState").asText()).isEqualTo("StateLeader");
-    assertThat(raft.get("lead").asText()).isEqualTo(member);
-    assertThat(raft.get("vote").asText()).isEqualTo(member);
+    String member = raft.get("id").asString();
+    assertThat(raft.get("raftState").asString()).isEqualTo("StateLeader");
+    assertThat(raft.get("lead").asString()).isEqualTo(member);
+    assertThat(raft.get("vote").asString()).isEqualTo(member);
     JsonNode progress = raft.get("progress").get(member);
     assertThat(progress.get("match").asLong()).isPositive();
-    assertThat(progress.get("state").asText()).startsWith("State");
+    assertThat(progress.get("state").asString()).startsWith("State");
   }
 
   @Test

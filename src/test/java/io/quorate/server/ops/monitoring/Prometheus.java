@@ -2,8 +2,6 @@ package io.quorate.server.ops.monitoring;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.WaitLimit;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.testkit.Programs;
@@ -16,6 +14,8 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** A Prometheus in a child process on loopback, which scrapes and evaluates every second. */
 final class Prometheus implements AutoCloseable {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.tls.TestAuthority;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** The files in {@code conf/monitoring}, with a real Prometheus and its {@code promtool}. */
 @Tag("kubernetes")
@@ -77,7 +77,7 @@ class PrometheusIT {
   void theDashboardHasDataAndEachFaultFiresItsAlerts() throws Exception {
     Prometheus.program();
     startMembers();
-    String job = yaml(FILES.resolve("prometheus.yml")).findValue("job_name").asText();
+    String job = yaml(FILES.resolve("prometheus.yml")).findValue("job_name").asString();
     String rules =
         Files.readString(FILES.resolve("alerts.yml")).replaceAll("(?m)^( +for:) .*", "$1 2s");
     try (Prometheus prometheus = new Prometheus(folder, job, targets, rules);
@@ -144,7 +144,7 @@ class PrometheusIT {
                     .replace("$job", job)
                     .replace("$namespace", "")
                     .replace("$__rate_interval", "1m"));
-    List<String> queries = dashboard.findValuesAsText("expr");
+    List<String> queries = dashboard.findValuesAsString("expr");
     assertThat(queries).isNotEmpty();
     await()
         .pollInterval(POLL)
@@ -156,12 +156,12 @@ class PrometheusIT {
           }
         });
     List<String> choices = new ArrayList<>();
-    for (String variable : dashboard.path("templating").findValuesAsText("query")) {
+    for (String variable : dashboard.path("templating").findValuesAsString("query")) {
       Matcher values = LABEL_VALUES.matcher(variable);
       if (values.matches()) {
         JsonNode series = prometheus.query(values.group(1));
         assertThat(series).as(variable).isNotEmpty();
-        choices.addAll(series.findValuesAsText(values.group(2)));
+        choices.addAll(series.findValuesAsString(values.group(2)));
       }
     }
     assertThat(choices).containsOnly(job);
@@ -173,16 +173,16 @@ class PrometheusIT {
         .pollInterval(POLL)
         .untilAsserted(() -> {
           JsonNode rules = prometheus.get("rules");
-          assertThat(rules.findValuesAsText("health")).containsOnly("ok");
+          assertThat(rules.findValuesAsString("health")).containsOnly("ok");
           List<String> active = new ArrayList<>();
           for (JsonNode alert : rules.findParents("activeAt")) {
             JsonNode labels = alert.path("labels");
-            String name = labels.path("alertname").asText();
+            String name = labels.path("alertname").asString();
             if (!ABOUT_SPEED.contains(name)) {
-              assertThat(alert.path("state").asText()).as(name).isEqualTo("firing");
-              assertThat(alert.at("/annotations/summary").asText()).doesNotContain("<");
-              String severity = labels.path("severity").asText();
-              String instance = labels.path("instance").asText();
+              assertThat(alert.path("state").asString()).as(name).isEqualTo("firing");
+              assertThat(alert.at("/annotations/summary").asString()).doesNotContain("<");
+              String severity = labels.path("severity").asString();
+              String instance = labels.path("instance").asString();
               active.add(String.join(" ", name, severity, instance).strip());
             }
           }
@@ -217,10 +217,10 @@ class PrometheusIT {
         .map(rule ->
             String.join(
                 " ",
-                rule.path("alert").asText(),
-                rule.path("expr").asText().strip().replace('\n', ' '),
-                rule.path("for").asText(),
-                rule.at("/labels/severity").asText()))
+                rule.path("alert").asString(),
+                rule.path("expr").asString().strip().replace('\n', ' '),
+                rule.path("for").asString(),
+                rule.at("/labels/severity").asString()))
         .toList();
   }
 

@@ -7,8 +7,6 @@ import static io.quorate.tools.ctl.doctor.DoctorRun.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.base.WaitLimit;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext.KeyFiles;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /** {@code doctor} at processes of Quorate and of etcd that have faults. */
 @Tag("tools")
@@ -187,9 +187,9 @@ class DoctorIT {
     Path bundle = folder.resolve("bundle.zip");
     DoctorRun run = doctor(endpoint, "--user=guest:SECRET6", "--bundle=" + bundle, "-w", "json");
     JsonNode report = new ObjectMapper().readTree(run.out());
-    assertThat(report.at("/members/0/state").asText()).isEqualTo("leader");
-    assertThat(report.at("/findings").findValuesAsText("name")).doesNotContain("NoPassword");
-    assertThat(report.at("/not_checked").findValuesAsText("what")).contains("backups");
+    assertThat(report.at("/members/0/state").asString()).isEqualTo("leader");
+    assertThat(report.at("/findings").findValuesAsString("name")).doesNotContain("NoPassword");
+    assertThat(report.at("/not_checked").findValuesAsString("what")).contains("backups");
     assertThat(run.out() + unzipped(bundle))
         .contains("etcd_server_has_leader 1", "--discovery-password=(omitted)", "dbSize")
         .doesNotContain("SECRET");
