@@ -8,6 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** A call to the JSON gateway, printed so that the responses of two servers can be compared. */
@@ -33,16 +34,20 @@ final class JsonCall {
    * Sends a request, and prints the status, the headers that matter, and the body.
    *
    * @param text the path and the body, perhaps after {@code lines=N}, which reads so many lines of
-   *     a stream and then cancels it, or {@code get}
+   *     a stream and then cancels it, {@code textless}, which leaves out the text of an error, or
+   *     {@code get}
    */
   static List<String> send(String server, String text, Duration timeout)
       throws IOException, InterruptedException {
     String[] words = text.split(" ", 2);
     int lines = Integer.MAX_VALUE;
     String verb = "POST";
+    UnaryOperator<String> shown = UnaryOperator.identity();
     while (!words[0].startsWith("/")) {
       if (words[0].startsWith("lines=")) {
         lines = Integer.parseInt(words[0].substring("lines=".length()));
+      } else if (words[0].equals("textless")) {
+        shown = line -> line.replaceFirst(",\"message\":\".+\"}$", "}");
       } else {
         verb = words[0];
       }
@@ -64,7 +69,10 @@ final class JsonCall {
     try (Stream<String> body = response.body()) {
       return Stream.concat(
               Stream.of(head),
-              body.filter(line -> !line.isBlank()).map(JsonCall::comparable).limit(lines))
+              body.filter(line -> !line.isBlank())
+                  .map(JsonCall::comparable)
+                  .map(shown)
+                  .limit(lines))
           .toList();
     }
   }

@@ -7,7 +7,7 @@ import tools.jackson.core.util.JsonRecyclerPools;
 
 /** The settings for reading and writing JSON. */
 final class JsonFormat {
-  /** Its own limits are off: a request has a limit of its size, and its syntax was checked. */
+  /** Its limits on lengths are off, since a request has a limit of its size. */
   static final JsonFactory FACTORY =
       JsonFactory.builder()
           // The default pool would keep the buffers of the most calls that were ever open.

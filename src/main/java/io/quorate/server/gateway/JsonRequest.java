@@ -1,6 +1,5 @@
 package io.quorate.server.gateway;
 
-import io.quorate.base.EtcdError.Code;
 import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcLimits;
@@ -96,6 +95,8 @@ final class JsonRequest implements RequestReader {
   private void keep(byte[] array, int from, int to) {
     long bytes = begun.size() + (long) to - from;
     if (bytes > documentBytesMax) {
+      // As in etcd, wrong syntax comes before the size.
+      MessageParser.checkBeginning(begun.take());
       throw GrpcLimits.tooLarge(bytes, documentBytesMax);
     }
     if (scanner.isBegun() || begun.size() > 0) {
@@ -133,12 +134,9 @@ final class JsonRequest implements RequestReader {
     }
     try {
       if (scanner.isBegun()) {
-        if (!scanner.end()) {
-          throw new EtcdException(Code.INVALID_ARGUMENT, "unexpected EOF");
-        }
-        byte[] document = begun.take();
-        pass(document, 0, document.length);
-      } else if (!route.streamsRequests()) {
+        throw DocumentScanner.malformed("unexpected EOF");
+      }
+      if (!route.streamsRequests()) {
         pass(EMPTY, 0, EMPTY.length);
       }
       if (!isDone) {

@@ -17,11 +17,14 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.async.ByteArrayFeeder;
 
 /**
  * Parses a message in protobuf's JSON format into its wire format, in one pass without a tree: a
  * document of millions of tiny values needs no more memory than its size. Unknown fields are
- * skipped, as etcd's gateway does. Errors have the texts of Go's {@code protojson}.
+ * skipped, as etcd's gateway does. Errors other than those of syntax have the texts of Go's {@code
+ * protojson}.
  */
 final class MessageParser {
   /** How deep messages may be nested: the limit of protobuf's own parser. */
@@ -44,10 +47,10 @@ final class MessageParser {
   }
 
   /**
-   * The message in the document from {@code start} to {@code end}, which {@link DocumentScanner}
-   * has accepted.
+   * The message in the document from {@code start} to {@code end}, whose end {@link
+   * DocumentScanner} has found.
    *
-   * @throws EtcdException INVALID_ARGUMENT if it does not fit the type
+   * @throws EtcdException INVALID_ARGUMENT if it is malformed or does not fit the type
    */
   static FramedMessage parse(MessageType type, byte[] source, int start, int end) {
     int first = start;
@@ -62,11 +65,34 @@ final class MessageParser {
       System.arraycopy(message, 0, framed, FramedMessage.PREFIX_BYTES, message.length);
       return FramedMessage.ofEncoded(framed, framed.length);
     } catch (JacksonException e) {
-      // The scanner does not look into strings.
-      throw refusal("syntax error: invalid UTF-8 in string");
+      throw malformed(e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * Checks the syntax of the beginning of a document.
+   *
+   * @throws EtcdException INVALID_ARGUMENT if no document begins like this
+   */
+  static void checkBeginning(byte[] source) {
+    try (JsonParser json =
+        JsonFormat.FACTORY.createNonBlockingByteArrayParser(ObjectReadContext.empty())) {
+      ((ByteArrayFeeder) json.nonBlockingInputFeeder()).feedInput(source, 0, source.length);
+      while (json.nextToken() != JsonToken.NOT_AVAILABLE) {
+        // Reading a token checks it.
+      }
+    } catch (JacksonException e) {
+      throw malformed(e);
+    }
+  }
+
+  /** Jackson's own message advises on settings of Jackson, and may quote a password. */
+  private static EtcdException malformed(JacksonException cause) {
+    TokenStreamLocation at = cause.getLocation();
+    return DocumentScanner.malformed(
+        at == null ? "syntax error" : "syntax error near byte " + (at.getByteOffset() + 1));
   }
 
   private byte[] message(MessageType type, int depth) throws IOException {

@@ -7,10 +7,8 @@ import io.quorate.base.EtcdException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The texts of refusals are compared with etcd's in {@code compat/recorded/gateway.txt}. */
 class DocumentScannerTest {
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
@@ -36,11 +34,9 @@ class DocumentScannerTest {
   @ValueSource(
       strings = {
         "{}",
-        "[]",
         " {\"a\" : [ 1 , -0.5e+3 , true , false , null , {\"b\":{}} , \"\\\"\\u00eF]}\" ] }",
-        "[[[0,10,1E5]]]",
-        "\"ü\"",
-        "true"
+        "\r\n\t{\"a\":\n[[[0,10,1E5]]]}",
+        "{\"ü\":\"\\\\\"}"
       })
   void endsWithTheDocument(String document) {
     int length = utf8(document).length;
@@ -49,43 +45,27 @@ class DocumentScannerTest {
     assertThat(end(document.substring(0, document.length() - 1))).isEqualTo(-1);
   }
 
-  @Test
-  void endsANumberWithTheNextCharacterOrTheInput() {
-    assertThat(end("12 ")).isEqualTo(2);
-    DocumentScanner scanner = new DocumentScanner();
-    assertThat(scanner.scan(utf8("12"), 0, 2)).isEqualTo(-1);
-    assertThat(scanner.isBegun()).isTrue();
-    assertThat(scanner.end()).isTrue();
-    assertThat(scanner.isBegun()).isFalse();
-    assertThat(scanner.scan(utf8("1."), 0, 2)).isEqualTo(-1);
-    assertThat(scanner.end()).isFalse();
-  }
-
   @ParameterizedTest
-  @CsvSource(
-      quoteCharacter = '`',
-      value = {
-        "x, 'x' looking for beginning of value",
-        "[1 2], '2' after array element",
-        "{1, '1' looking for beginning of object key string",
-        "{\"a\"}, '}' after object key",
-        "{\"a\":1], ']' after object key:value pair",
-        "trux, 'x' in literal true (expecting 'e')",
-        "-a, 'a' in numeric literal",
-        "[01], '1' after array element"
-      })
-  void refusesWhatIsNoJson(String document, String reason) {
+  @ValueSource(strings = {"x", "[", " 12", "\"", "}", "\ufeff{}"})
+  void refusesAtOnceWhatIsNoObject(String document) {
     assertThatThrownBy(() -> end(document))
         .isInstanceOf(EtcdException.class)
-        .hasMessage("invalid character " + reason);
+        .hasMessage("malformed JSON: the request is not an object");
+  }
+
+  /** Jackson would take the last one for UTF-16. */
+  @ParameterizedTest
+  @ValueSource(strings = {"{\"a\n", "{\"\\\n", "{\0}\0"})
+  void refusesControlCharacters(String document) {
+    assertThatThrownBy(() -> end(document))
+        .hasMessage("malformed JSON: unescaped control character");
   }
 
   @Test
   void refusesMoreThanTenThousandOpenBrackets() {
-    String deepest = "[".repeat(DocumentScanner.DEPTH_MAX);
-    assertThat(end(deepest + "]".repeat(DocumentScanner.DEPTH_MAX)))
-        .isEqualTo(2 * DocumentScanner.DEPTH_MAX);
-    assertThatThrownBy(() -> end(deepest + "["))
-        .hasMessage("invalid character '[' exceeded max depth");
+    String deepest = "{\"\":" + "[".repeat(DocumentScanner.DEPTH_MAX - 1);
+    String document = deepest + "]".repeat(DocumentScanner.DEPTH_MAX - 1) + "}";
+    assertThat(end(document)).isEqualTo(document.length());
+    assertThatThrownBy(() -> end(deepest + "[")).hasMessage("malformed JSON: exceeded max depth");
   }
 }

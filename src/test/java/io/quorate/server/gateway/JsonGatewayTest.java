@@ -217,6 +217,27 @@ class JsonGatewayTest {
         .endsWith(rangeAnswer("foo", "null"));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"[1 2]", "[1}", "01", "trux", "\"\\q\"", "{\"a\"}", "[1,]", "/**/1", "NaN"})
+  void refusesWrongSyntaxInAnUnknownField(String value) throws IOException {
+    assertThat(send("/v3/kv/range", "{\"key\":\"YQ==\",\"x\":" + value + "}"))
+        .startsWith("HTTP/1.1 400")
+        .contains("{\"code\":3,\"message\":\"malformed JSON: syntax error near byte ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'{\"key\":\"', 429", "'{key:\"', 400"})
+  void wrongSyntaxComesBeforeTheSize(String beginning, int status) throws Exception {
+    byte[] body = utf8(beginning + "k".repeat(4 << 20) + "\"}");
+    URI uri = URI.create("http://127.0.0.1:" + server.port() + "/v3/kv/range");
+    try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpRequest request = HttpRequest.newBuilder(uri).POST(withoutLength(body)).build();
+      assertThat(client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode())
+          .isEqualTo(status);
+    }
+  }
+
   @Test
   void decodesPathsAndRedirectsToCleanOnes() throws IOException {
     assertThat(send("/%763/kv/%72ange", rangeBody("a"))).startsWith("HTTP/1.1 200");
