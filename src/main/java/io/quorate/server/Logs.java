@@ -16,11 +16,9 @@ import io.quorate.server.config.ServerConfig.LogFormat;
 import io.quorate.server.config.ServerConfig.LogLevel;
 import io.quorate.server.ops.log.LogOutputs;
 import io.quorate.server.ops.log.LogQueue;
-import io.quorate.storage.lmdb.NativeLibraries;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,9 +69,6 @@ final class Logs {
       apply(file.get(), context);
     }
     if (appenders(root(context)).isEmpty()) {
-      if (logging.outputs().contains(ServerConfig.Logging.JOURNAL)) {
-        loadNativeLibraries(process.workingDir());
-      }
       LogOutputs.open(logging, process, context).forEach(output -> attach(root(context), output));
     }
   }
@@ -105,15 +100,6 @@ final class Logs {
         logger.detachAppender(output);
         attach(logger, output);
       }
-    }
-  }
-
-  /** The socket of the journal needs them, and they leave no files behind if loaded like this. */
-  private static void loadNativeLibraries(Path workingDir) throws ConfigException {
-    try {
-      NativeLibraries.load(workingDir);
-    } catch (UncheckedIOException | LinkageError e) {
-      throw ConfigException.verify("cannot write to the journal: " + e.getMessage());
     }
   }
 

@@ -4,6 +4,7 @@ import io.quorate.platform.os.CurrentProcess;
 import io.quorate.platform.threads.Cores;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.training.TrainingRun;
+import io.quorate.storage.lmdb.NativeLibraries;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -43,13 +44,15 @@ public final class Main {
 
   /** Serves members that {@code given} starts until a signal, and ends the process. */
   static void run(MemberStarter given, String... args) {
-    // With one worker the JDK starts a thread for each asynchronous task instead of using the pool.
+    // By default the pool grows with the processors whatever the heap, and on two of them has one
+    // worker, behind whose task the other parts of a start would wait.
     System.getProperties()
         .putIfAbsent(COMMON_POOL, Integer.toString(Math.max(2, Cores.OF_PROCESS.half())));
     Locale.setDefault(Locale.ROOT);
     shortenDnsCache();
     ignoreServerNames();
     HeapSizer.start();
+    NativeLibraries.loadAhead(Path.of(System.getProperty("java.io.tmpdir")));
     Signals signals = Signals.install();
     MemberStarter starter = CodeGuard.after(given);
     List<String> arguments = List.of(args);

@@ -1,11 +1,9 @@
 package io.quorate.server;
 
 import io.quorate.node.config.StartException;
+import io.quorate.platform.os.CFunction;
 import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
-import java.util.function.IntSupplier;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Runtime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,11 +15,9 @@ import org.slf4j.LoggerFactory;
  * are reserved for their largest size, would be read in at once.
  */
 final class MemoryLock {
-  /** The calls of the C library; public since jnr-ffi implements it. */
-  public interface CLibrary {
-    int mlockall(int flags);
-
-    String strerror(int error);
+  /** The function {@code mlockall}. */
+  interface Kernel {
+    void lockAll(int flags) throws CFunction.Failure;
   }
 
   private static final int MCL_CURRENT = 1;
@@ -40,8 +36,7 @@ final class MemoryLock {
   static void lock() throws StartException {
     try {
       OperatingSystem.CURRENT.requireLinux("--memory-mlock");
-      CLibrary library = LibraryLoader.create(CLibrary.class).load("c");
-      lock(library, Runtime.getRuntime(library)::getLastError);
+      lock(flags -> CFunction.named("mlockall").checked(flags));
     } catch (IOException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     } catch (LinkageError e) {
@@ -49,11 +44,13 @@ final class MemoryLock {
     }
   }
 
-  static void lock(CLibrary library, IntSupplier lastError) throws StartException {
-    if (library.mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
+  static void lock(Kernel kernel) throws StartException {
+    try {
+      kernel.lockAll(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT);
+    } catch (CFunction.Failure e) {
       throw new StartException(
           "mlock error: "
-              + library.strerror(lastError.getAsInt())
+              + e.getMessage()
               + "; --memory-mlock needs LimitMEMLOCK=infinity (ulimit -l unlimited)");
     }
     LOG.info("memory is locked");

@@ -1,15 +1,11 @@
 package io.quorate.server;
 
-import com.kenai.jffi.Library;
-import io.quorate.base.Check;
-import io.quorate.storage.lmdb.NativeLibraries;
+import io.quorate.platform.os.CFunction;
 import java.io.File;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
-import jnr.ffi.LibraryLoader;
 
 /**
  * Takes over the signals for which the JVM refuses a handler: those that were ignored at the start,
@@ -21,13 +17,6 @@ import jnr.ffi.LibraryLoader;
  * seconds later.
  */
 final class ReservedSignals {
-  /** The calls of the C library; public since jnr-ffi implements it. */
-  public interface CLibrary {
-    long signal(int number, long handler);
-
-    int kill(int process, int number);
-  }
-
   private static final int SIGQUIT = 3;
   private static final long SIG_DFL = 0;
 
@@ -41,23 +30,16 @@ final class ReservedSignals {
   private static final Duration DELIVERY_MAX = Duration.ofSeconds(1);
 
   private final int process = (int) ProcessHandle.current().pid();
-  private final CLibrary library;
+  private final CFunction setHandler = CFunction.named("signal");
   private long jvmHandler;
 
-  ReservedSignals() {
-    NativeLibraries.load(Path.of(System.getProperty("java.io.tmpdir")));
-    library = LibraryLoader.create(CLibrary.class).load("c");
-  }
-
   void stopIgnoring(int signal) {
-    library.signal(signal, SIG_DFL);
+    setHandler.call(signal, SIG_DFL);
   }
 
   /** From now on, {@link #onQuit} must be the handler of SIGALRM. */
   synchronized void turnQuitIntoAlarm() {
-    long alarm = Library.getDefault().getSymbolAddress("alarm");
-    Check.that(alarm != 0, "the C library has no alarm");
-    jvmHandler = library.signal(SIGQUIT, alarm);
+    jvmHandler = setHandler.call(SIGQUIT, CFunction.named("alarm").address());
   }
 
   /** Prints all threads and exits, as etcd does, unless a tool is attaching. */
@@ -65,8 +47,8 @@ final class ReservedSignals {
     if (isAttaching(".")
         || isAttaching("/tmp")
         || isAttaching(System.getProperty("java.io.tmpdir"))) {
-      library.signal(SIGQUIT, jvmHandler);
-      library.kill(process, SIGQUIT);
+      setHandler.call(SIGQUIT, jvmHandler);
+      CFunction.named("kill").call(process, SIGQUIT);
       LockSupport.parkNanos(DELIVERY_MAX.toNanos());
       turnQuitIntoAlarm();
       return;

@@ -69,7 +69,7 @@ final class ServiceManager {
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     } catch (RuntimeException | LinkageError e) {
-      // Without the native library the member serves nevertheless.
+      // Without native access the member serves nevertheless.
       return e.toString();
     }
   }

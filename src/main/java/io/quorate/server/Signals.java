@@ -52,7 +52,7 @@ public final class Signals {
       for (Signal signal : Signal.values()) {
         on(signal.name(), () -> signals.received.complete(signal));
       }
-      // Loading native code would delay the start.
+      // Linking the C library would delay the start.
       var unused = CompletableFuture.runAsync(signals::installReserved);
     } catch (ReflectiveOperationException | RuntimeException e) {
       // With -Xrs, or on another JVM, a signal ends the process at once.

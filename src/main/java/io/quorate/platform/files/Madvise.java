@@ -1,32 +1,49 @@
 package io.quorate.platform.files;
 
-import com.kenai.jffi.CallContext;
-import com.kenai.jffi.Invoker;
-import com.kenai.jffi.Library;
-import com.kenai.jffi.PageManager;
-import com.kenai.jffi.Type;
+import io.quorate.platform.os.CFunction;
+import io.quorate.platform.os.OperatingSystem;
+import io.quorate.platform.threads.Daemons;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the kernel to read mapped pages in the background, with {@code posix_madvise}. It calls jffi
- * itself, since jnr-ffi would generate code during the first such read. The native library of jffi
- * must be loaded. Any thread.
+ * Asks the kernel to read mapped pages in the background, with {@code posix_madvise}. No read waits
+ * until that function is linked: another thread does so, and until then no advice is given. Any
+ * thread.
  */
 public final class Madvise {
+  /** No machine has smaller pages, in bytes. */
+  private static final int PAGE_BYTES_MIN = 4 << 10;
+
   private static final int POSIX_MADV_WILLNEED = 3;
 
   /** Linux cuts a call to the read-ahead of the device, of which this is the default. */
   private static final long CALL_BYTES_MAX = 128 << 10;
 
-  /** The size of a page of this machine, in bytes. */
-  public static final long PAGE_BYTES = PageManager.getInstance().pageSize();
+  private record Linked(CFunction advise, long pageBytes) {}
 
-  /** Zero on a system without this function. */
-  private static final long FUNCTION = Library.getDefault().getSymbolAddress("posix_madvise");
+  private static final AtomicBoolean IS_WANTED = new AtomicBoolean();
 
-  private static final CallContext SIGNATURE =
-      new CallContext(Type.SINT, Type.POINTER, Type.ULONG, Type.SINT);
+  /** Stays null on a system without the function. */
+  private static volatile @Nullable Linked linked;
 
   private Madvise() {}
+
+  /** The size of a page of this machine, in bytes. The first call may take a tenth of a second. */
+  public static long pageBytes() {
+    return OperatingSystem.WINDOWS.isCurrent()
+        ? PAGE_BYTES_MIN
+        : (int) CFunction.named("getpagesize").call();
+  }
+
+  /** Whether the pages of this machine are known to have at least {@code bytes}. Never waits. */
+  public static boolean hasPagesOf(int bytes) {
+    if (bytes <= PAGE_BYTES_MIN) {
+      return true;
+    }
+    Linked known = linked();
+    return known != null && bytes <= known.pageBytes();
+  }
 
   /**
    * Begins to read the pages of {@code bytes} bytes at {@code address}, unless they are in memory.
@@ -35,17 +52,32 @@ public final class Madvise {
    * @return whether the kernel has taken the advice for all of them
    */
   public static boolean willNeed(long address, long bytes) {
-    if (FUNCTION == 0) {
+    Linked known = linked();
+    if (known == null) {
       return false;
     }
     long end = address + bytes;
     boolean taken = true;
-    for (long at = address & -PAGE_BYTES; at < end; at += CALL_BYTES_MAX) {
+    for (long at = address & -known.pageBytes(); at < end; at += CALL_BYTES_MAX) {
       long length = Math.min(CALL_BYTES_MAX, end - at);
-      long error =
-          Invoker.getInstance().invokeN3(SIGNATURE, FUNCTION, at, length, POSIX_MADV_WILLNEED);
-      taken &= (int) error == 0;
+      taken &= (int) known.advise().call(at, length, POSIX_MADV_WILLNEED) == 0;
     }
     return taken;
+  }
+
+  private static @Nullable Linked linked() {
+    Linked known = linked;
+    if (known == null && !OperatingSystem.WINDOWS.isCurrent() && !IS_WANTED.getAndSet(true)) {
+      Daemons.start("quorate-link", Madvise::link);
+    }
+    return known;
+  }
+
+  private static void link() {
+    try {
+      linked = new Linked(CFunction.named("posix_madvise"), pageBytes());
+    } catch (LinkageError unavailable) {
+      // Reads are correct without advice.
+    }
   }
 }

@@ -1,15 +1,17 @@
 package io.quorate.platform.files;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.quorate.platform.os.CFunction;
 import io.quorate.platform.os.OperatingSystem;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
-import jnr.ffi.Runtime;
-import jnr.ffi.annotations.In;
 
 /**
  * Sends datagrams to one Unix socket, such as those of systemd. The JDK has no Unix datagram
@@ -17,29 +19,6 @@ import jnr.ffi.annotations.In;
  * receiver that is slow blocks the sender. Not thread-safe.
  */
 public final class UnixDatagrams implements AutoCloseable {
-  /** The calls of the C library; public since jnr-ffi implements it. */
-  public interface CLibrary {
-    int socket(int domain, int type, int protocol);
-
-    int connect(int socket, @In byte[] address, int addressBytes);
-
-    /** Lengths are those of the type {@code size_t}. */
-    long sendto(
-        int socket, @In byte[] data, long bytes, int flags, @In byte[] address, int addressBytes);
-
-    long sendmsg(int socket, Pointer header, int flags);
-
-    int memfd_create(String name, int flags);
-
-    long write(int file, @In byte[] data, long bytes);
-
-    int fcntl(int file, int command, int argument);
-
-    int close(int file);
-
-    String strerror(int error);
-  }
-
   private static final int AF_UNIX = 1;
   private static final int SOCK_DGRAM = 2;
   private static final int SOCK_CLOEXEC = 0x80000;
@@ -70,14 +49,13 @@ public final class UnixDatagrams implements AutoCloseable {
   /** The size of a path in a socket address, with its final zero. */
   private static final int PATH_BYTES_MAX = 108;
 
-  private final CLibrary library = LibraryLoader.create(CLibrary.class).load("c");
-  private final Runtime runtime = Runtime.getRuntime(library);
+  private final CFunction sendto = CFunction.named("sendto");
   private final byte[] address;
   private final int socket;
 
   private UnixDatagrams(byte[] address) throws IOException {
     this.address = address;
-    this.socket = checked(library.socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0));
+    this.socket = CFunction.named("socket").checked(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   }
 
   /**
@@ -102,12 +80,18 @@ public final class UnixDatagrams implements AutoCloseable {
 
   /** Checks that somebody listens at the path. */
   public void checkListener() throws IOException {
-    checked(library.connect(socket, address, address.length));
+    try (Arena arena = Arena.ofConfined()) {
+      CFunction.named("connect").checked(socket, copy(arena, address), address.length);
+    }
   }
 
   /** Sends {@code message}, at most some 200 kB. */
   public void send(byte[] message) throws IOException {
-    checked(trySend(message));
+    try (Arena arena = Arena.ofConfined()) {
+      long data = copy(arena, message);
+      sendto.checked(
+          socket, data, message.length, MSG_NOSIGNAL, copy(arena, address), address.length);
+    }
   }
 
   /**
@@ -115,56 +99,48 @@ public final class UnixDatagrams implements AutoCloseable {
    * contains it, as the journal of systemd allows.
    */
   public void sendOrPassFile(byte[] message) throws IOException {
-    if (trySend(message) < 0) {
-      int error = runtime.getLastError();
-      if (error != EMSGSIZE && error != ENOBUFS) {
-        throw exception(error);
+    try {
+      send(message);
+    } catch (CFunction.Failure e) {
+      if (e.errno() != EMSGSIZE && e.errno() != ENOBUFS) {
+        throw e;
       }
-      passFile(message);
+      try (Arena arena = Arena.ofConfined()) {
+        passFile(arena, message);
+      }
     }
   }
 
-  private long trySend(byte[] message) {
-    return library.sendto(socket, message, message.length, MSG_NOSIGNAL, address, address.length);
-  }
-
-  private void passFile(byte[] content) throws IOException {
-    int file = checked(library.memfd_create("datagram", MFD_CLOEXEC | MFD_ALLOW_SEALING));
+  private void passFile(Arena arena, byte[] content) throws IOException {
+    long name = arena.allocateFrom("datagram").address();
+    int file = CFunction.named("memfd_create").checked(name, MFD_CLOEXEC | MFD_ALLOW_SEALING);
     try {
       // One write of less than 2 GiB to memory is never partial.
-      checked(library.write(file, content, content.length));
-      checked(library.fcntl(file, F_ADD_SEALS, ALL_SEALS));
-      Pointer control = Memory.allocateDirect(runtime, CONTROL_PADDED_BYTES, true);
-      control.putLong(0, CONTROL_BYTES);
-      control.putInt(CONTROL_LEVEL, SOL_SOCKET);
-      control.putInt(CONTROL_TYPE, SCM_RIGHTS);
-      control.putInt(CONTROL_FILE, file);
-      Pointer name = Memory.allocateDirect(runtime, address.length, true);
-      name.put(0, address, 0, address.length);
-      Pointer header = Memory.allocateDirect(runtime, MSG_BYTES, true);
-      header.putPointer(MSG_NAME, name);
-      header.putInt(MSG_NAME_BYTES, address.length);
-      header.putPointer(MSG_CONTROL, control);
-      header.putLong(MSG_CONTROL_BYTES, CONTROL_PADDED_BYTES);
-      checked(library.sendmsg(socket, header, MSG_NOSIGNAL));
+      CFunction.named("write").checked(file, copy(arena, content), content.length);
+      CFunction.named("fcntl").checked(file, F_ADD_SEALS, ALL_SEALS);
+      MemorySegment control = arena.allocate(CONTROL_PADDED_BYTES, Long.BYTES);
+      control.set(JAVA_LONG, 0, CONTROL_BYTES);
+      control.set(JAVA_INT, CONTROL_LEVEL, SOL_SOCKET);
+      control.set(JAVA_INT, CONTROL_TYPE, SCM_RIGHTS);
+      control.set(JAVA_INT, CONTROL_FILE, file);
+      MemorySegment header = arena.allocate(MSG_BYTES, Long.BYTES);
+      header.set(JAVA_LONG, MSG_NAME, copy(arena, address));
+      header.set(JAVA_INT, MSG_NAME_BYTES, address.length);
+      header.set(JAVA_LONG, MSG_CONTROL, control.address());
+      header.set(JAVA_LONG, MSG_CONTROL_BYTES, CONTROL_PADDED_BYTES);
+      CFunction.named("sendmsg").checked(socket, header.address(), MSG_NOSIGNAL);
     } finally {
-      library.close(file);
+      CFunction.named("close").call(file);
     }
   }
 
-  private int checked(long result) throws IOException {
-    if (result < 0) {
-      throw exception(runtime.getLastError());
-    }
-    return (int) result;
-  }
-
-  private IOException exception(int error) {
-    return new IOException(library.strerror(error));
+  /** The address of a copy of {@code bytes}. */
+  private static long copy(Arena arena, byte[] bytes) {
+    return arena.allocateFrom(JAVA_BYTE, bytes).address();
   }
 
   @Override
   public void close() {
-    library.close(socket);
+    CFunction.named("close").call(socket);
   }
 }

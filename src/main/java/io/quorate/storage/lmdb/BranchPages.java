@@ -51,7 +51,7 @@ final class BranchPages {
    */
   static @Nullable BranchPages of(LmdbGeneration generation, Txn<ByteBuffer> txn, ByteBuffer key) {
     int pageBytes = generation.pageBytes();
-    if (pageBytes > Madvise.PAGE_BYTES) {
+    if (!Madvise.hasPagesOf(pageBytes)) {
       return null;
     }
     long mapAddress = mapAddress(key, pageBytes);

@@ -18,7 +18,7 @@ public final class StoreEstimate {
   /** The sampling error is below one percent. */
   private static final int SAMPLE_KEYS_MAX = 1 << 16;
 
-  private static final long PAGE_BYTES = Math.min(Madvise.PAGE_BYTES, 32 << 10);
+  private static final long PAGE_BYTES = Math.min(Madvise.pageBytes(), 32 << 10);
   private static final int PAGE_HEADER_BYTES = 16;
 
   /** LMDB's header, pointer and alignment for each row. */

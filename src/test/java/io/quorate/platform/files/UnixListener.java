@@ -1,7 +1,14 @@
 package io.quorate.platform.files;
 
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import io.quorate.base.WaitLimit;
+import io.quorate.platform.os.CFunction;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -9,39 +16,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import jnr.ffi.LibraryLoader;
-import jnr.ffi.Memory;
-import jnr.ffi.Pointer;
-import jnr.ffi.Runtime;
-import jnr.ffi.annotations.In;
 
 /** The Unix datagram socket on which a part of systemd listens. */
 public final class UnixListener implements AutoCloseable {
-  /** The calls of the C library; public since jnr-ffi implements it. */
-  public interface CLibrary {
-    int socket(int domain, int type, int protocol);
-
-    int bind(int socket, @In byte[] address, int addressBytes);
-
-    long recvmsg(int socket, Pointer header, int flags);
-
-    int close(int file);
-  }
-
   private static final int MESSAGE_BYTES_MAX = 4_096;
   private static final int CONTROL_BYTES = 24;
 
-  private final CLibrary library = LibraryLoader.create(CLibrary.class).load("c");
-  private final Runtime runtime = Runtime.getRuntime(library);
-  private final int socket = library.socket(1, 2, 0);
+  private final int socket = (int) CFunction.named("socket").call(1, 2, 0);
 
   /** Listens at {@code path}; the address of an abstract socket begins with a zero. */
   public UnixListener(String path) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);
     ByteBuffer address = ByteBuffer.allocate(Short.BYTES + name.length);
     address.order(ByteOrder.nativeOrder()).putShort((short) 1).put(name);
-    if (library.bind(socket, address.array(), address.capacity()) != 0) {
-      throw new IllegalStateException("cannot listen at " + path);
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment copy = arena.allocateFrom(JAVA_BYTE, address.array());
+      CFunction.named("bind").checked(socket, copy.address(), copy.byteSize());
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot listen at " + path, e);
     }
   }
 
@@ -49,8 +41,8 @@ public final class UnixListener implements AutoCloseable {
   public String receive() throws Exception {
     return CompletableFuture.supplyAsync(
             () -> {
-              try {
-                return receiveNow();
+              try (Arena arena = Arena.ofConfined()) {
+                return receiveNow(arena);
               } catch (IOException e) {
                 throw new java.io.UncheckedIOException(e);
               }
@@ -58,30 +50,24 @@ public final class UnixListener implements AutoCloseable {
         .get(WaitLimit.SECONDS, TimeUnit.SECONDS);
   }
 
-  private String receiveNow() throws IOException {
-    Pointer message = Memory.allocateDirect(runtime, MESSAGE_BYTES_MAX, true);
-    Pointer control = Memory.allocateDirect(runtime, CONTROL_BYTES, true);
-    Pointer part = Memory.allocateDirect(runtime, 16, true);
-    part.putPointer(0, message);
-    part.putLong(8, MESSAGE_BYTES_MAX);
-    Pointer header = Memory.allocateDirect(runtime, 56, true);
-    header.putPointer(16, part);
-    header.putLong(24, 1);
-    header.putPointer(32, control);
-    header.putLong(40, CONTROL_BYTES);
-    byte[] bytes = new byte[(int) library.recvmsg(socket, header, 0)];
-    if (header.getLong(40) == 0) {
-      message.get(0, bytes, 0, bytes.length);
-      return new String(bytes, StandardCharsets.UTF_8);
+  private String receiveNow(Arena arena) throws IOException {
+    MemorySegment message = arena.allocate(MESSAGE_BYTES_MAX);
+    MemorySegment control = arena.allocate(CONTROL_BYTES, Long.BYTES);
+    MemorySegment part = arena.allocateFrom(JAVA_LONG, message.address(), MESSAGE_BYTES_MAX);
+    MemorySegment header =
+        arena.allocateFrom(JAVA_LONG, 0, 0, part.address(), 1, control.address(), CONTROL_BYTES, 0);
+    int bytes = CFunction.named("recvmsg").checked(socket, header.address(), 0);
+    if (header.get(JAVA_LONG, 40) == 0) {
+      return new String(message.asSlice(0, bytes).toArray(JAVA_BYTE), StandardCharsets.UTF_8);
     }
-    int file = control.getInt(16);
+    int file = control.get(JAVA_INT, 16);
     String content = Files.readString(Path.of("/proc/self/fd/" + file));
-    library.close(file);
+    CFunction.named("close").call(file);
     return content;
   }
 
   @Override
   public void close() {
-    library.close(socket);
+    CFunction.named("close").call(socket);
   }
 }

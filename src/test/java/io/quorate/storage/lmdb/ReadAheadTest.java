@@ -4,6 +4,7 @@ import static io.quorate.storage.lmdb.ReadAhead.BLOCK_BYTES;
 import static io.quorate.storage.lmdb.ReadAhead.MISSES_MAX;
 import static io.quorate.storage.lmdb.ReadAhead.PAGE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.platform.files.Madvise;
 import java.nio.ByteBuffer;
@@ -87,7 +88,9 @@ class ReadAheadTest {
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs Linux's madvise")
   void theKernelTakesAdviceWithinAPageButNotForUnmappedMemory() {
-    assertThat(Madvise.willNeed(BufferProxies.address(file) + 17, BLOCK_BYTES)).isTrue();
+    await().until(() -> Madvise.willNeed(BufferProxies.address(file) + 17, BLOCK_BYTES));
+    assertThat(Madvise.hasPagesOf((int) Madvise.pageBytes())).isTrue();
+    assertThat(Madvise.hasPagesOf(2 * (int) Madvise.pageBytes())).isFalse();
     assertThat(Madvise.willNeed(0, PAGE_BYTES)).isFalse();
   }
 }

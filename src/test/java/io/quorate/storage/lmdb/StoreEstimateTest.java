@@ -78,7 +78,7 @@ class StoreEstimateTest {
       builder.finish(new StoreMeta(1, 1, rows, never, 0, Membership.of(new TreeSet<>())), never);
 
       long bytes = Files.size(LmdbStore.file(dir));
-      long replacedPages = 2 * StoreBuilder.BATCH_ROWS_MAX * Madvise.PAGE_BYTES;
+      long replacedPages = 2 * StoreBuilder.BATCH_ROWS_MAX * Madvise.pageBytes();
 
       assertThat(estimate.fileBytes()).isBetween(bytes, bytes * 152 / 100 + replacedPages);
     }

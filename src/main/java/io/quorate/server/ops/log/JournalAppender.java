@@ -56,6 +56,8 @@ final class JournalAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
           String.format(
               "can't find journal (dial unixgram %s: connect: %s)",
               socket, String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT)));
+    } catch (LinkageError e) {
+      throw ConfigException.verify("cannot write to the journal: " + e);
     }
   }
 
