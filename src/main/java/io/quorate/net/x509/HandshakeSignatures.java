@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Constraints for one engine, which keep weak hashes out of the signatures of a TLS 1.2 handshake
- * (RFC 9155), as Go does. Java 17 accepts them by default, and its security properties would change
- * the whole JVM.
+ * (RFC 9155), as Go does. The JDK accepts SHA-224 by default, and its security properties would
+ * change the whole JVM.
  */
 public final class HandshakeSignatures implements AlgorithmConstraints {
   /** Creates the constraints; they have no state. */
