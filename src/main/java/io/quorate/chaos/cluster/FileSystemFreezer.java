@@ -61,9 +61,7 @@ final class FileSystemFreezer {
                     Integer.toString(times)))
             .redirectErrorStream(true)
             .start();
-    this.reader = new Thread(this::read, "chaos-stall");
-    reader.setDaemon(true);
-    reader.start();
+    this.reader = Thread.ofPlatform().name("chaos-stall").daemon().start(this::read);
   }
 
   private static String seconds(Duration duration) {

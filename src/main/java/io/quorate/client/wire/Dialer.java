@@ -47,7 +47,12 @@ final class Dialer {
    */
   private final Executor lookups =
       new ThreadPoolExecutor(
-          0, LOOKUPS_MAX, 0, TimeUnit.SECONDS, new SynchronousQueue<>(), Dialer::lookupThread);
+          0,
+          LOOKUPS_MAX,
+          0,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform().name("quorate-lookup").daemon().factory());
 
   /**
    * Creates a dialer.
@@ -63,12 +68,6 @@ final class Dialer {
     this.tls = tls;
     this.token = token;
     this.routing = routing;
-  }
-
-  private static Thread lookupThread(Runnable work) {
-    Thread thread = new Thread(work, "quorate-lookup");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Runs {@code work}, which may block, on a thread of its own; false if there are too many. */

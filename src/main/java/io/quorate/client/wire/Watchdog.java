@@ -75,10 +75,7 @@ public final class Watchdog {
   }
 
   private static Thread startThread(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    thread.start();
-    return thread;
+    return Thread.ofPlatform().name(name).daemon().start(work);
   }
 
   private void run() {

@@ -19,7 +19,7 @@ final class PendingCalls {
 
   /** A call in one of the lists. */
   abstract static class Entry {
-    private final int stripe = (int) Thread.currentThread().getId() & (STRIPES - 1);
+    private final int stripe = (int) Thread.currentThread().threadId() & (STRIPES - 1);
     private @Nullable Entry previous;
     private @Nullable Entry next;
     private boolean linked;

@@ -14,11 +14,7 @@ public final class Daemons {
 
   /** Creates threads called {@code name}. */
   public static ThreadFactory named(String name) {
-    return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
-    };
+    return Thread.ofPlatform().name(name).daemon().factory();
   }
 
   /** Runs {@code task} on a thread of its own. */
