@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
  * Handlers of SIGTERM and SIGINT. As in etcd, the process stops its member and then raises the
  * signal again with the default action, so that its parent sees a signal instead of an exit code.
  *
- * <p>The JDK has no supported API for this. Every JDK since 9 exports {@code sun.misc.Signal}; this
- * class uses it by reflection, since the compiler warns of direct use.
+ * <p>The JDK has no supported API for this. It exports {@code sun.misc.Signal}; this class uses it
+ * by reflection, since the compiler warns of direct use.
  */
 public final class Signals {
   /** A signal that ends the process. */

@@ -1,7 +1,6 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
@@ -18,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -32,15 +30,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
-/**
- * Tests the artifact of the client: one jar without dependencies or foreign classes. Programs run
- * on this JDK, and on the newest one that is installed beside it.
- */
+/** Tests the artifact of the client: one jar without dependencies or foreign classes. */
 @Tag("artifacts")
 class ClientArtifactIT {
   private static final Path JAR = Path.of("target/client/quorate-client.jar").toAbsolutePath();
@@ -48,9 +41,6 @@ class ClientArtifactIT {
   private static final String SHADED = "io.quorate.client.shaded.";
   private static final boolean IS_LINUX = System.getProperty("os.name").equals("Linux");
   private static final Duration WITHIN = Duration.ofMinutes(2);
-
-  /** The first Java that warns of {@code sun.misc.Unsafe} and of native libraries. */
-  private static final int STRICT_JAVA = 24;
 
   /** The packages of the integrations, with the libraries that each may refer to. */
   private static final Map<String, String> INTEGRATIONS =
@@ -154,8 +144,6 @@ class ClientArtifactIT {
   private static ServerProcess secure;
   private static Path authority;
 
-  private record Jdk(Path home, int version) {}
-
   @BeforeAll
   static void start() throws Exception {
     TestAuthority issuer = new TestAuthority("authority");
@@ -197,29 +185,11 @@ class ClientArtifactIT {
     return output.toString();
   }
 
-  static List<Jdk> jdks() throws IOException {
-    Jdk own = new Jdk(Path.of(System.getProperty("java.home")), Runtime.version().feature());
-    List<Jdk> all = new ArrayList<>(List.of(own));
-    try (Stream<Path> homes = Files.list(own.home().getParent())) {
-      for (Path home : homes.filter(each -> Files.isReadable(each.resolve("release"))).toList()) {
-        Pattern.compile("JAVA_VERSION=\"(\\d+)")
-            .matcher(Files.readString(home.resolve("release")))
-            .results()
-            .forEach(found -> all.add(new Jdk(home, Integer.parseInt(found.group(1)))));
-      }
-    }
-    Jdk newest = all.stream().max(Comparator.comparingInt(Jdk::version)).orElseThrow();
-    return Stream.of(own, newest).distinct().toList();
-  }
-
-  private static Jdk newest() throws IOException {
-    return jdks().get(jdks().size() - 1);
-  }
-
   /** Returns the lines that a successful run has printed, on either stream. */
-  private static List<String> java(Jdk jdk, Object... args) throws Exception {
+  private static List<String> java(Object... args) throws Exception {
     List<String> command =
-        new ArrayList<>(List.of(jdk.home() + "/bin/java", "-XX:TieredStopAtLevel=1"));
+        new ArrayList<>(
+            List.of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
     Stream.of(args).map(Object::toString).forEach(command::add);
     ProgramRunner.Result run =
         ProgramRunner.run(command, folder, folder.resolve("output.txt"), "", WITHIN);
@@ -236,23 +206,19 @@ class ClientArtifactIT {
     return List.of("hello", "epoll " + (IS_LINUX && usesNativeCode), unsafe, "properties []");
   }
 
-  @ParameterizedTest
-  @MethodSource("jdks")
-  void programNeedsOnlyTheJarAndPrintsNoWarning(Jdk jdk) throws Exception {
-    boolean isAllowed = jdk.version() < STRICT_JAVA;
-    assertThat(java(jdk, "-cp", path(JAR, "app"), "app.Program", secure.clientUrl(), authority))
-        .isEqualTo(printed(isAllowed, isAllowed));
+  @Test
+  void programNeedsOnlyTheJarAndPrintsNoWarning() throws Exception {
+    assertThat(java("-cp", path(JAR, "app"), "app.Program", secure.clientUrl(), authority))
+        .isEqualTo(printed(false, false));
   }
 
   @Test
   void librariesUseWhatTheFlagsOfTheJvmAllow() throws Exception {
-    Jdk jdk = newest();
-    assumeTrue(jdk.version() >= STRICT_JAVA, "no JDK that warns is installed");
     String unsafe = "--sun-misc-unsafe-memory-access=allow";
-    assertThat(java(jdk, unsafe, "-cp", path(JAR, "app"), "app.Program", plain.clientUrl()))
+    assertThat(java(unsafe, "-cp", path(JAR, "app"), "app.Program", plain.clientUrl()))
         .isEqualTo(printed(false, true));
     String natives = "--enable-native-access=io.quorate.client";
-    assertThat(java(jdk, natives, "-p", path(JAR, "app"), "-m", "app/app.Program", byName()))
+    assertThat(java(natives, "-p", path(JAR, "app"), "-m", "app/app.Program", byName()))
         .isEqualTo(printed(true, false));
   }
 
@@ -260,11 +226,10 @@ class ClientArtifactIT {
     return "http://localhost:" + plain.clientPort();
   }
 
-  @ParameterizedTest
-  @MethodSource("jdks")
-  void moduleUsesTheJar(Jdk jdk) throws Exception {
-    assertThat(java(jdk, "-p", path(JAR, "app"), "-m", "app/app.Program", byName()))
-        .isEqualTo(printed(jdk.version() < STRICT_JAVA, false));
+  @Test
+  void moduleUsesTheJar() throws Exception {
+    assertThat(java("-p", path(JAR, "app"), "-m", "app/app.Program", byName()))
+        .isEqualTo(printed(false, false));
   }
 
   /** The layout that Maven gives the tests of a module, if {@code quorate} has the scope test. */
@@ -279,16 +244,15 @@ class ClientArtifactIT {
     assertEmbeds(path(DIST.resolve("quorate.jar"), "embedding"), DIST + "/lib/*");
   }
 
-  /** The member's Netty keeps its settings, also where the JVM warns. */
+  /** The member's Netty keeps its settings. */
   private static void assertEmbeds(String modules, String classes) throws Exception {
     String jdk = "--add-modules=ALL-DEFAULT";
-    assertThat(java(newest(), jdk, "-p", modules, "-cp", classes, "-m", "app/app.Program"))
+    assertThat(java(jdk, "-p", modules, "-cp", classes, "-m", "app/app.Program"))
         .contains("hello", "properties []");
   }
 
-  @ParameterizedTest
-  @MethodSource("jdks")
-  void blockHoundFindsNoBlockingCallButThatOfTheProgram(Jdk jdk) throws Exception {
+  @Test
+  void blockHoundFindsNoBlockingCallButThatOfTheProgram() throws Exception {
     Class<?> hound = Class.forName("reactor.blockhound.BlockHound");
     Path library = Path.of(hound.getProtectionDomain().getCodeSource().getLocation().toURI());
     String classes = path(JAR, library, folder.resolve("app"), folder);
@@ -296,7 +260,7 @@ class ClientArtifactIT {
     String redefine = "-XX:+AllowRedefinitionToAddDeleteMethods";
     String agent = "-Djdk.attach.allowAttachSelf";
     List<String> lines =
-        java(jdk, redefine, agent, "-cp", classes, "Hounded", secure.clientUrl(), authority);
+        java(redefine, agent, "-cp", classes, "Hounded", secure.clientUrl(), authority);
     int end = lines.indexOf("now blocking");
     assertThat(lines.subList(0, end))
         .contains("hello")

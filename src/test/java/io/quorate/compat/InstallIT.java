@@ -71,8 +71,8 @@ class InstallIT {
     assertThat(entries(installed(repository, "quorate-client", "-javadoc.jar")))
         .noneMatch(name -> name.startsWith("io/quorate/embedded"));
     Path built = Path.of("target/client/quorate-client.jar");
-    assertThat(withoutSwitchMaps(installed(repository, "quorate-client", ".jar")))
-        .containsExactlyInAnyOrderElementsOf(withoutSwitchMaps(built));
+    assertThat(entries(installed(repository, "quorate-client", ".jar")))
+        .containsExactlyInAnyOrderElementsOf(entries(built));
     assertThat(repository.resolve("io/quorate/quorate")).doesNotExist();
     assertThat(repository.resolve("com/diffplug")).doesNotExist();
   }
@@ -98,11 +98,6 @@ class InstallIT {
   private static Path installed(Path repository, String artifact, String ending) {
     String file = artifact + "-" + Version.QUORATE + ending;
     return repository.resolve(Path.of("io", "quorate", artifact, Version.QUORATE, file));
-  }
-
-  /** JDK 17 adds a class to each message with a oneof, and Maven reuses another JDK's classes. */
-  private static List<String> withoutSwitchMaps(Path jar) throws IOException {
-    return entries(jar).stream().filter(name -> !name.matches(".*/proto/.*\\$2\\.class")).toList();
   }
 
   private static List<String> entries(Path jar) throws IOException {

@@ -39,7 +39,6 @@ class EmbeddedClusterTest {
   /** Threads that the JDK and libraries keep for the whole JVM. */
   private static final List<String> OF_THE_JVM =
       List.of(
-          "CompletableFutureDelayScheduler",
           "ForkJoinPool.commonPool",
           "Cleaner-",
           "jnr.ffi.util.ref.internal.Finalizer",

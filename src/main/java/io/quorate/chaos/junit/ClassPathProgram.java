@@ -14,22 +14,11 @@ public final class ClassPathProgram {
 
   private static final int HEAP_MEBIBYTES = 256;
 
-  /** The first versions of Java that warn of native access and of Unsafe. */
-  private static final int JAVA_WARNS_OF_NATIVE = 22;
-
-  private static final int JAVA_WARNS_OF_UNSAFE = 23;
-
   private ClassPathProgram() {}
 
   /** Returns the command, with the JVM flags of {@code bin/quorate}. */
   public static List<String> command() {
-    return command(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        Runtime.version().feature());
-  }
-
-  /** Returns the command for a JVM of this version. */
-  static List<String> command(String java, int version) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> words = new ArrayList<>(List.of(java, "-Xmx" + HEAP_MEBIBYTES + "m"));
     // Members restart often, and C2 would take the processors from the application.
     words.add("-XX:TieredStopAtLevel=1");
@@ -38,12 +27,8 @@ public final class ClassPathProgram {
     words.add("-Dfile.encoding=UTF-8");
     words.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
     words.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
-    if (version >= JAVA_WARNS_OF_NATIVE) {
-      words.add("--enable-native-access=ALL-UNNAMED");
-    }
-    if (version >= JAVA_WARNS_OF_UNSAFE) {
-      words.add("--sun-misc-unsafe-memory-access=allow");
-    }
+    words.add("--enable-native-access=ALL-UNNAMED");
+    words.add("--sun-misc-unsafe-memory-access=allow");
     words.addAll(Isolation.javaArguments(MAIN));
     return words;
   }

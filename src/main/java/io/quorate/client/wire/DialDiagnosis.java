@@ -137,7 +137,7 @@ final class DialDiagnosis extends ChannelInboundHandlerAdapter {
     return "the TLS handshake failed: " + explainAlert(alert) + " (" + alert + ")";
   }
 
-  /** Java 25 says only "Unhandled exception" when a trust or key manager throws one. */
+  /** The JDK says only "Unhandled exception" when a trust or key manager throws one. */
   private static String withCause(SSLException failure) {
     String message = String.valueOf(failure.getMessage());
     Throwable cause = failure.getCause();

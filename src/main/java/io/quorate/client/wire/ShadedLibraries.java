@@ -7,13 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the copies of Netty and protobuf-java in the client's artifact from doing what the JVM
- * would warn about: since Java 24, using {@code sun.misc.Unsafe} or native code without a flag that
- * allows it. Outside that artifact the libraries are the application's or the member's, and are
- * left alone.
+ * would warn about: using {@code sun.misc.Unsafe} or native code without a flag that allows it.
+ * Outside that artifact the libraries are the application's or the member's, and are left alone.
  */
 final class ShadedLibraries {
-  private static final boolean IS_STRICT = Runtime.version().feature() >= 24;
-
   private ShadedLibraries() {}
 
   /**
@@ -41,7 +38,7 @@ final class ShadedLibraries {
     if (!allowsUnsafe()) {
       setDefault("io.netty.noUnsafe", "true");
     }
-    if (!allowsNativeCode()) {
+    if (!Channel.class.getModule().isNativeAccessEnabled()) {
       setDefault("io.netty.transport.noNative", "true");
     }
     // Netty names channels after a network card, and warns on a machine that has none.
@@ -61,17 +58,7 @@ final class ShadedLibraries {
    * has the class only if it requires its module.
    */
   private static boolean allowsUnsafe() {
-    String mode = System.getProperty("sun.misc.unsafe.memory.access", IS_STRICT ? "warn" : "allow");
+    String mode = System.getProperty("sun.misc.unsafe.memory.access", "warn");
     return mode.equals("allow") && ModuleLayer.boot().findModule("jdk.unsupported").isPresent();
-  }
-
-  private static boolean allowsNativeCode() {
-    try {
-      return !IS_STRICT
-          || (boolean)
-              Module.class.getMethod("isNativeAccessEnabled").invoke(Channel.class.getModule());
-    } catch (ReflectiveOperationException e) {
-      return false;
-    }
   }
 }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 public final class TlsContext {
   private static final Logger LOG = FieldLogger.of(TlsContext.class);
 
-  /** Newer updates of the JDK prefix their messages with the name of the alert. */
+  /** The JDK prefixes its messages with the name of the alert. */
   private static final Pattern ALERT = Pattern.compile("^\\([a-z_]+\\) ");
 
   /** The cipher suites that Go enables by default, in its order. All have forward secrecy. */

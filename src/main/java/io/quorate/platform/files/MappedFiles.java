@@ -1,15 +1,11 @@
 package io.quorate.platform.files;
 
 import io.quorate.platform.os.OperatingSystem;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Arrays;
 import java.util.Set;
 
 /**
@@ -69,25 +65,5 @@ public final class MappedFiles {
     } catch (IOException e) {
       // It was mapped again or deleted. A longer file is valid too.
     }
-  }
-
-  /**
-   * The name under which LMDB finds {@code path}. On Windows it expects UTF-8, but jnr-ffi passes
-   * the default encoding, which is a code page before Java 18.
-   */
-  public static File nativeName(Path path) throws IOException {
-    return OperatingSystem.WINDOWS.isCurrent()
-        ? new File(asUtf8(path.toAbsolutePath().toString(), Charset.defaultCharset()))
-        : path.toFile();
-  }
-
-  /** The text that {@code charset} encodes to the UTF-8 of {@code path}. */
-  static String asUtf8(String path, Charset charset) throws IOException {
-    byte[] utf8 = path.getBytes(StandardCharsets.UTF_8);
-    String text = new String(utf8, charset);
-    if (!Arrays.equals(text.getBytes(charset), utf8)) {
-      throw new IOException("the path " + path + " needs -Dfile.encoding=UTF-8");
-    }
-    return text;
   }
 }

@@ -34,9 +34,9 @@ public final class TrainingRun {
 
   /**
    * The frequent calls are repeated until the JIT compiler has compiled them, so that the archive
-   * gets complete profiles. Before Java 25 it stores none, and each member needs only one exchange.
+   * gets complete profiles.
    */
-  private static final int HOT_EXCHANGES = Runtime.version().feature() >= 25 ? 200 : 13;
+  private static final int HOT_EXCHANGES = 200;
 
   private static final int HOT_ROUNDS = 100;
 
@@ -47,7 +47,7 @@ public final class TrainingRun {
   private static final int FOLLOWER_EVERY = 12;
 
   /** The connections that only create a watch, as those of all clients do after a restart. */
-  private static final int RETURNING_CLIENTS = Runtime.version().feature() >= 25 ? 400 : 2;
+  private static final int RETURNING_CLIENTS = 400;
 
   private final TrainingCluster cluster;
   private final CompletableFuture<Void> stop = new CompletableFuture<>();

@@ -13,7 +13,6 @@ import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.FileSpace;
 import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.Volume;
-import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -144,7 +143,6 @@ final class LmdbGeneration {
   private static Env<ByteBuffer> openEnv(Path dir, long mapBytes, EnvFlags... flags) {
     Path file = GenerationDirs.dataFile(dir);
     try {
-      File name = MappedFiles.nativeName(dir);
       return AddressSpace.open(
           List.of(flags).contains(MDB_RDONLY_ENV) ? mapBytes : MappedFiles.prepare(file, mapBytes),
           file.toFile().length(),
@@ -153,7 +151,7 @@ final class LmdbGeneration {
                   .setMapSize(size)
                   .setMaxDbs(4)
                   .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
-                  .open(name, flags));
+                  .open(dir.toFile(), flags));
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

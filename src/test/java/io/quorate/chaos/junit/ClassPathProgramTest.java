@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ClassPathProgramTest {
@@ -14,21 +15,15 @@ class ClassPathProgramTest {
   }
 
   @Test
-  void passesOnlyFlagsThatTheJvmSupports() {
-    assertThat(ClassPathProgram.command("java", 21))
-        .noneMatch(word -> word.contains("native-access") || word.contains("sun-misc-unsafe"));
-    assertThat(ClassPathProgram.command("java", 22))
-        .anyMatch(word -> word.contains("native-access"))
-        .noneMatch(word -> word.contains("sun-misc-unsafe"));
-    assertThat(ClassPathProgram.command("java", 23))
-        .anyMatch(word -> word.contains("native-access"))
-        .anyMatch(word -> word.contains("sun-misc-unsafe"));
+  void allowsWhatTheJvmWouldWarnAbout() {
+    assertThat(ClassPathProgram.command())
+        .contains("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
   }
 
   @Test
   void endsWithTheClassPathAndTheServer() {
-    assertThat(ClassPathProgram.command("java", 17))
-        .startsWith("java")
+    assertThat(ClassPathProgram.command())
+        .startsWith(Path.of(System.getProperty("java.home"), "bin", "java").toString())
         .endsWith("-cp", System.getProperty("java.class.path"), "io.quorate.server.Main");
   }
 }

@@ -27,7 +27,7 @@ final class Pages {
   static Document parse(String page) {
     try {
       DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
-      // Since Java 24 the default limits reject long pages.
+      // The default limits reject long pages.
       factory.setAttribute("jdk.xml.maxGeneralEntitySizeLimit", "0");
       factory.setAttribute("jdk.xml.totalEntitySizeLimit", "0");
       return factory.newDocumentBuilder().parse(new InputSource(new StringReader(page)));

@@ -26,7 +26,6 @@ import io.quorate.client.recipe.Mutex;
 import io.quorate.client.recipe.RecipeException;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.StoreFixture;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -135,21 +134,16 @@ class BlockingClientTest extends StoreFixture {
     assertThat(store.get("k")).isEmpty();
   }
 
-  /** A monitor would pin the carrier of a virtual thread before JDK 24. */
   @Test
-  void waitsWithoutAMonitor() throws Exception {
+  void interruptEndsTheWaitOfACallAndOfACursor() throws Exception {
     try (InterceptingProxy proxy = new InterceptingProxy(port)) {
       proxy.disconnect();
       try (Client cut = clientAt(proxy.endpoint()).open();
           Cursor<KeyValue> kvs = cut.blocking().stream(Range.prefix(""))) {
         for (Runnable wait :
             List.<Runnable>of(() -> cut.blocking().get("k"), () -> kvs.iterator().next())) {
-          Waiter waiter = Waiter.start(wait);
-          long[] id = {waiter.thread().getId()};
-          var info = ManagementFactory.getThreadMXBean().getThreadInfo(id, true, false)[0];
-          assertThat(info.getLockedMonitors()).isEmpty();
-          assertThat(info.getStackTrace()[0].getMethodName()).isEqualTo("park");
-          assertThat(waiter.interrupt()).isInstanceOf(ClientException.Interrupted.class);
+          assertThat(Waiter.start(wait).interrupt())
+              .isInstanceOf(ClientException.Interrupted.class);
         }
       }
     }
