@@ -16,10 +16,14 @@ public enum ReleasedData {
   /** A name cannot begin with a digit. */
   AT_30EF7B04,
   AT_014E9C08,
+  /** Release 0.3.0, the first with undo files. */
+  AT_7B41ABA8,
   /** The first with a snapshot in the format of etcd, and with a checkpoint of the lease. */
   AT_6BCEE727,
   /** The code of 0.5.0, whose backups have a retention policy. */
-  AT_861DB583;
+  AT_861DB583,
+  /** Release 0.6.0, the first with values in pieces. */
+  AT_77C7ABEF;
 
   private Path file(String name) {
     return Path.of(

@@ -11,6 +11,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.Leases;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.etcdformat.AnySnapshot;
+import io.quorate.storage.lmdb.Tampering;
 import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +133,34 @@ class ReleasedDataTest {
     }
   }
 
+  /** The compaction has removed the first value of the key from the store. */
+  @ParameterizedTest
+  @EnumSource(from = "AT_7B41ABA8")
+  void readsTheUndoHistory(ReleasedData release) throws Exception {
+    release.unzip("stopped.zip", dir);
+    try (TestMember member =
+        TestMember.start(dir, "--name=m1", "--data-dir=" + dir, "--undo-retention=876000h")) {
+      CtlRun run =
+          CtlRun.of("127.0.0.1:" + member.clients(), "history", "small/3", "--command-timeout=2m");
+      assertThat(run.out()).containsSubsequence("fourth", "third", "second", "frozen first");
+    }
+  }
+
+  /** Each version of the key has the numbers from 1 on, one on each line. */
+  @ParameterizedTest
+  @EnumSource(from = "AT_77C7ABEF")
+  void joinsValuesThatAreStoredInPieces(ReleasedData release) throws Exception {
+    release.unzip("pieces.zip", dir);
+    Properties said = release.said("pieces.txt");
+    try (TestMember member = start();
+        Client client = client(member)) {
+      assertThat(Tampering.hasPieces(dir.resolve("member/store"))).isTrue();
+      checkHash(client, said, number(said, "revision"));
+      assertThat(get(client.get("pieces")).orElseThrow().valueText().lines())
+          .isEqualTo(IntStream.rangeClosed(1, 16_000).mapToObj(Integer::toString).toList());
+    }
+  }
+
   @Test
   void leavesTheDataToThatReleaseUntilTheFirstWrite() throws Exception {
     ReleasedData.F7FD05D.unzip("stopped.zip", dir);
@@ -163,8 +193,10 @@ class ReleasedDataTest {
     "BEFF47E1, 2",
     "AT_30EF7B04, 3",
     "AT_014E9C08, 4",
+    "AT_7B41ABA8, 4",
     "AT_6BCEE727, 4",
-    "AT_861DB583, 4"
+    "AT_861DB583, 4",
+    "AT_77C7ABEF, 4"
   })
   void opensUsersAndTheWritesOfAUser(ReleasedData release, int format) throws Exception {
     release.unzip("users.zip", dir);
