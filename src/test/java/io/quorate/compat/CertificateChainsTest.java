@@ -84,7 +84,9 @@ class CertificateChainsTest {
       List<String> clients = outcomesAt(member.clients());
       List<String> peers = outcomesAt(member.peers());
       assertThat(
-              List.of(differences(Judge.CLIENT_PORT, clients), differences(Judge.PEER_PORT, peers)))
+              List.of(
+                  differences(RecordedOutcomes.of(Judge.CLIENT_PORT), clients),
+                  differences(RecordedOutcomes.of(Judge.PEER_PORT), peers)))
           .containsOnly(List.of());
     }
   }
@@ -105,7 +107,7 @@ class CertificateChainsTest {
     List<String> outcomes =
         outcomesOf(
             (url, authorities) -> Client.at(url).withoutMemberSync().trusting(authorities).open());
-    assertThat(differences(Judge.CLIENT, outcomes)).isEmpty();
+    assertThat(differences(RecordedOutcomes.of(Judge.CLIENT), outcomes)).isEmpty();
   }
 
   @Test
@@ -128,7 +130,9 @@ class CertificateChainsTest {
       RecordedOutcomes.record(columns);
     }
     for (Judge judge : Judge.values()) {
-      assertThat(differences(judge, columns.get(judge.ordinal()))).as("%s", judge).isEmpty();
+      assertThat(differences(RecordedOutcomes.ofEtcd(judge), columns.get(judge.ordinal())))
+          .as("%s", judge)
+          .isEmpty();
     }
   }
 
@@ -142,9 +146,8 @@ class CertificateChainsTest {
     return () -> process.destroyForcibly().waitFor();
   }
 
-  /** The {@code outcomes} that are not those of etcd. */
-  private static List<String> differences(Judge judge, List<String> outcomes) throws IOException {
-    List<String> recorded = RecordedOutcomes.of(judge);
+  /** The {@code outcomes} that are not among the {@code recorded} ones. */
+  private static List<String> differences(List<String> recorded, List<String> outcomes) {
     assertThat(outcomes).hasSameSizeAs(recorded);
     return outcomes.stream().filter(outcome -> !recorded.contains(outcome)).toList();
   }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLEngine;
@@ -79,6 +80,14 @@ class SelfSignedCertificateTest {
     parameters.setRevocationEnabled(false);
     CertPath path = CertificateFactory.getInstance("X.509").generateCertPath(List.of(made));
     CertPathValidator.getInstance("PKIX").validate(path, parameters);
+  }
+
+  /** Go 1.27 refuses a certificate that has an IPv4 address in the form of IPv6. */
+  @ParameterizedTest
+  @ValueSource(strings = {"10.0.0.1", "::ffff:10.0.0.1", "::ffff:a00:1", "[::ffff:10.0.0.1]"})
+  void writesAnIpv4AddressInFourBytes(String host) throws Exception {
+    byte[] names = certificate(Instant.EPOCH, Instant.now(), host).getExtensionValue("2.5.29.17");
+    assertThat(HexFormat.of().formatHex(names)).isEqualTo("0408" + "3006" + "8704" + "0a000001");
   }
 
   @Test
