@@ -159,8 +159,7 @@ public enum Flag {
       QUORATE_ONLY,
       STRING,
       "",
-      "replaces --initial-cluster: Pekko Discovery method that finds the members:\n"
-          + "config, dns or kubernetes-api"),
+      "replaces --initial-cluster: how the members are found:\n" + "config, dns or kubernetes-api"),
   DISCOVERY_SERVICE(
       QUORATE_ONLY,
       STRING,

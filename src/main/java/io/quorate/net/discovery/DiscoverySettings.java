@@ -13,13 +13,18 @@ import java.time.Duration;
  * @param dns how names are looked up
  * @param timeout how long to wait for the expected members
  * @param interval the interval between lookups
- * @param config the complete configuration, with the settings of Pekko
+ * @param config the complete configuration
  */
 public record DiscoverySettings(
     DnsSettings dns, Duration timeout, Duration interval, Config config) {
   /** Reads the settings. Blocks. */
   public static DiscoverySettings load() {
     return of(ApplicationConf.resolve(ApplicationConf.load(), "quorate-discovery.conf"));
+  }
+
+  /** The settings of the Kubernetes API. */
+  Config kubernetes() {
+    return config.getConfig("pekko.discovery.kubernetes-api");
   }
 
   static DiscoverySettings of(Config all) {

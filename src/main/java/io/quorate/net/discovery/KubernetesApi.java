@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests for the namespace of this pod to the Kubernetes API. Address and credentials are
- * those that Kubernetes provides in every pod, at the places that the settings of Pekko Discovery
- * define. Thread-safe.
+ * those that Kubernetes provides in every pod, at the places that {@code quorate-discovery.conf}
+ * names. Thread-safe.
  */
 final class KubernetesApi {
   /** The maximum length of an error response in a message. */
@@ -39,7 +39,7 @@ final class KubernetesApi {
 
   KubernetesApi(
       DiscoverySettings settings, Map<String, String> env, Duration timeout, String errorPrefix) {
-    this.settings = settings.config().getConfig("pekko.discovery.kubernetes-api");
+    this.settings = settings.kubernetes();
     this.env = env;
     this.timeout = timeout;
     this.errorPrefix = errorPrefix;
@@ -66,11 +66,10 @@ final class KubernetesApi {
       throws DiscoveryException {
     String host = variable("api-service-host-env-name");
     String port = variable("api-service-port-env-name");
-    String namespace = text("pod-namespace-path").orElse("default").strip();
     String token = text("api-token-path").orElse("").strip();
     String server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     try {
-      request.uri(new URI(String.join("/", server, group, "namespaces", namespace, resource)));
+      request.uri(new URI(String.join("/", server, group, "namespaces", namespace(), resource)));
       if (!token.isEmpty()) {
         request.header("Authorization", "Bearer " + token);
       }
@@ -78,6 +77,11 @@ final class KubernetesApi {
     } catch (URISyntaxException | IllegalArgumentException e) {
       throw failed(LogSanitizer.sanitize(String.valueOf(e.getMessage())));
     }
+  }
+
+  String namespace() {
+    String given = settings.getString("pod-namespace");
+    return given.isEmpty() ? text("pod-namespace-path").orElse("default").strip() : given;
   }
 
   private String variable(String setting) throws DiscoveryException {

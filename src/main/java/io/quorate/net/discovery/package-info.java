@@ -1,5 +1,5 @@
 /**
- * Discovery of the members of a new cluster, by DNS SRV records as in etcd or by Pekko Discovery,
+ * Discovery of the members of a new cluster, by DNS SRV records as in etcd or by a service name,
  * and the client of the Kubernetes API. Loaded only if a flag needs it.
  */
 @NullMarked

@@ -72,6 +72,20 @@ public final class DnsClient {
     return literal(host);
   }
 
+  /** All addresses of {@code name}, as text; at least one. Unlike the JVM, it caches nothing. */
+  public List<String> addressRecords(String name) throws DnsException {
+    List<String> addresses = new ArrayList<>();
+    for (String type : List.of("A", "AAAA")) {
+      for (String record : records(name, type)) {
+        addresses.add(literal(record));
+      }
+    }
+    if (addresses.isEmpty()) {
+      throw noSuchHost(name);
+    }
+    return addresses;
+  }
+
   /** Whether {@code host} is an address instead of a name. */
   public static boolean isLiteral(String host) {
     return IpAddresses.canonical(host).isPresent();

@@ -8,7 +8,7 @@ import io.quorate.net.discovery.DiscoveredPeer;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.DiscoverySettings;
 import io.quorate.net.discovery.LocalPeerUrl;
-import io.quorate.net.discovery.PekkoDiscovery;
+import io.quorate.net.discovery.ServiceDiscovery;
 import io.quorate.net.discovery.SrvDiscovery;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.datadir.DataDirLayout;
@@ -164,7 +164,7 @@ public final class InitialCluster {
     try {
       List<DiscoveredPeer> peers =
           isGiven(Flag.DISCOVERY_METHOD)
-              ? new PekkoDiscovery(settings, name, own.get(0)).find(query())
+              ? new ServiceDiscovery(settings, name, own.get(0)).find(query(), System.getenv())
               : new SrvDiscovery(settings, name, own)
                   .find(values.text(Flag.DISCOVERY_SRV), values.text(Flag.DISCOVERY_SRV_NAME));
       return String.join(",", peers.stream().map(DiscoveredPeer::toString).toList());
@@ -173,8 +173,8 @@ public final class InitialCluster {
     }
   }
 
-  private PekkoDiscovery.Query query() {
-    return new PekkoDiscovery.Query(
+  private ServiceDiscovery.Query query() {
+    return new ServiceDiscovery.Query(
         values.text(Flag.DISCOVERY_METHOD),
         values.text(Flag.DISCOVERY_SERVICE),
         values.number(Flag.DISCOVERY_SIZE));

@@ -54,7 +54,7 @@ class DiscoveryIT {
   }
 
   @Test
-  void membersFindEachOtherByDnsThroughPekko() throws Exception {
+  void membersFindEachOtherByTheSrvRecordsOfAService() throws Exception {
     try (StubDns dns = new StubDns()) {
       createMembers(List.of("-Dquorate.discovery.dns-server=" + dns.server()), List.of());
       for (ServerProcess server : servers) {

@@ -1,41 +1,27 @@
 package io.quorate.net.discovery;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigUtil;
 import io.quorate.base.Url;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.pekko.TemporarySystem;
-import java.net.InetAddress;
-import java.time.Duration;
+import io.quorate.platform.pekko.ApplicationConf;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.pekko.discovery.Discovery;
-import org.apache.pekko.discovery.Lookup;
-import org.apache.pekko.discovery.ServiceDiscovery;
 import org.slf4j.Logger;
 
 /**
- * Finds the members of a new cluster by Pekko Discovery, with one actor system for all lookups. All
- * members must find the same ones, so it waits for exactly the expected number. The name of a
+ * Finds the members of a new cluster by the name of their service, for {@code --discovery-method}.
+ * All members must find the same ones, so it waits for exactly the expected number. The name of a
  * member is the first label of its host name. This member is recognized by its address.
  */
-public final class PekkoDiscovery {
-  /** Pekko's names of the methods, by value of the flag. */
-  private static final Map<String, String> METHODS =
-      Map.of("config", "config", "dns", "pekko-dns", "kubernetes-api", "kubernetes-api");
-
-  /** The time-out of one lookup. */
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final Logger LOG = FieldLogger.of(PekkoDiscovery.class);
+public final class ServiceDiscovery {
+  private static final Logger LOG = FieldLogger.of(ServiceDiscovery.class);
 
   private final DiscoverySettings settings;
   private final DnsClient dns;
@@ -51,11 +37,8 @@ public final class PekkoDiscovery {
    */
   public record Query(String method, String service, long size) {}
 
-  /** A result of a lookup. */
-  private record Target(String host, int port, Optional<InetAddress> address) {
-    String authority() {
-      return Url.authority(host, port);
-    }
+  private interface Lookup {
+    List<ServiceTarget> targets() throws DiscoveryException, DnsException;
   }
 
   /**
@@ -64,7 +47,7 @@ public final class PekkoDiscovery {
    * @param own its first peer URL. The other members have the same scheme, and the same port if the
    *     lookup returns none
    */
-  public PekkoDiscovery(DiscoverySettings settings, String name, LocalPeerUrl own) {
+  public ServiceDiscovery(DiscoverySettings settings, String name, LocalPeerUrl own) {
     this.settings = settings;
     this.dns = new DnsClient(settings.dns());
     this.name = name;
@@ -74,42 +57,71 @@ public final class PekkoDiscovery {
   /**
    * Searches. Blocks until all members are found, for at most {@link DiscoverySettings#timeout}.
    *
+   * @param env the environment variables of the process
    * @throws DiscoveryException if the number differs from the expected one, or this member is
    *     missing
    */
-  public List<DiscoveredPeer> find(Query query) throws DiscoveryException {
-    try (TemporarySystem system = new TemporarySystem("discovery", this::config)) {
-      String method = METHODS.getOrDefault(query.method(), "");
-      return toPeers(targets(Discovery.get(system.get()).loadServiceDiscovery(method), query));
+  public List<DiscoveredPeer> find(Query query, Map<String, String> env) throws DiscoveryException {
+    try {
+      return toPeers(await(lookup(query, env), query));
+    } catch (ConfigException e) {
+      throw new DiscoveryException(ApplicationConf.describe(e));
     }
   }
 
-  private Config config() {
-    return settings.dns().server().isEmpty()
-        ? settings.config()
-        : ConfigFactory.parseMap(
-                Map.of("pekko.io.dns.async-dns.nameservers", List.of(settings.dns().server())))
-            .withFallback(settings.config());
+  private Lookup lookup(Query query, Map<String, String> env) {
+    ServiceName service = ServiceName.parse(query.service());
+    return switch (query.method()) {
+      case "config" -> () -> configured(service.name());
+      case "dns" -> () -> service.port().isPresent() ? bySrv(query) : byAddress(query);
+      case "kubernetes-api" -> {
+        PodsApi pods = new PodsApi(settings, env);
+        yield () -> pods.targets(service, localUrl.port());
+      }
+      default -> throw new IllegalArgumentException("unknown method " + query.method());
+    };
   }
 
-  private List<Target> targets(ServiceDiscovery discovery, Query query) throws DiscoveryException {
-    Lookup lookup =
-        Lookup.isValidSrv(query.service())
-            ? Lookup.parseSrv(query.service())
-            : Lookup.create(query.service());
+  private List<ServiceTarget> configured(String service) {
+    String path = "pekko.discovery.config.services." + ConfigUtil.quoteString(service);
+    Config all = settings.config();
+    return !all.hasPath(path)
+        ? List.of()
+        : all.getConfig(path).getConfigList("endpoints").stream()
+            .map(endpoint ->
+                new ServiceTarget(
+                    DnsClient.withoutDot(endpoint.getString("host")),
+                    endpoint.hasPath("port") ? endpoint.getInt("port") : localUrl.port()))
+            .toList();
+  }
+
+  private List<ServiceTarget> bySrv(Query query) throws DnsException {
+    return dns.srvRecords(query.service()).stream()
+        .map(record -> new ServiceTarget(DnsClient.withoutDot(record.target()), record.port()))
+        .toList();
+  }
+
+  private List<ServiceTarget> byAddress(Query query) throws DnsException {
+    return dns.addressRecords(query.service()).stream()
+        .map(address -> new ServiceTarget(address, localUrl.port()))
+        .toList();
+  }
+
+  private List<ServiceTarget> await(Lookup lookup, Query query) throws DiscoveryException {
     long deadline = System.nanoTime() + settings.timeout().toNanos();
-    List<Target> found = List.of();
+    TreeSet<ServiceTarget> found = new TreeSet<>(Comparator.comparing(ServiceTarget::authority));
     String failure = "";
     while (System.nanoTime() - deadline < 0) {
       try {
-        found = lookUp(discovery, lookup);
+        found.clear();
+        found.addAll(lookup.targets());
         failure = "";
-      } catch (CompletionException e) {
-        failure = ": " + (e.getCause() == null ? e : e.getCause()).getMessage();
+      } catch (DiscoveryException | DnsException e) {
+        failure = ": " + e.getMessage();
         LOG.debug("lookup of {} failed", query.service(), e);
       }
-      if (failure.isEmpty() && found.size() == query.size()) {
-        return found;
+      if (found.size() == query.size()) {
+        return List.copyOf(found);
       }
       LockSupport.parkNanos(settings.interval().toNanos());
     }
@@ -127,32 +139,16 @@ public final class PekkoDiscovery {
             + failure);
   }
 
-  private List<Target> lookUp(ServiceDiscovery discovery, Lookup lookup) {
-    TreeSet<Target> targets = new TreeSet<>(Comparator.comparing(Target::authority));
-    ServiceDiscovery.Resolved resolved =
-        discovery
-            .lookup(lookup, LOOKUP_TIMEOUT)
-            .toCompletableFuture()
-            .orTimeout(LOOKUP_TIMEOUT.toMillis() * 2, TimeUnit.MILLISECONDS)
-            .join();
-    for (ServiceDiscovery.ResolvedTarget target : resolved.getAddresses()) {
-      int port = target.getPort().map(given -> (Integer) given).orElse(localUrl.port());
-      String host = DnsClient.withoutDot(target.host());
-      targets.add(new Target(host, port, target.getAddress()));
-    }
-    return List.copyOf(targets);
-  }
-
-  private List<DiscoveredPeer> toPeers(List<Target> targets) throws DiscoveryException {
+  private List<DiscoveredPeer> toPeers(List<ServiceTarget> targets) throws DiscoveryException {
     String self = Url.authority(address(localUrl.host()), localUrl.port());
     TreeSet<String> names = new TreeSet<>(List.of(name));
     boolean isFound = false;
     DiscoveredPeer[] peers = new DiscoveredPeer[targets.size()];
     for (int i = 0; i < peers.length; i++) {
-      Target target = targets.get(i);
+      ServiceTarget target = targets.get(i);
       boolean isSelf =
           target.authority().equals(Url.authority(localUrl.host(), localUrl.port()))
-              || Url.authority(address(target), target.port()).equals(self);
+              || Url.authority(address(target.address()), target.port()).equals(self);
       isFound |= isSelf;
       String label = label(target.host());
       // Members with equal names would be merged into one.
@@ -167,12 +163,6 @@ public final class PekkoDiscovery {
           "cannot find local member \"" + name + "\" at " + self + " among those discovered");
     }
     return List.of(peers);
-  }
-
-  private String address(Target target) throws DiscoveryException {
-    return target.address().isPresent()
-        ? target.address().get().getHostAddress()
-        : address(target.host());
   }
 
   private String address(String host) throws DiscoveryException {
