@@ -26,14 +26,14 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <scala.binary>2.13</scala.binary>
-    <pekko.version>1.2.1</pekko.version>
-    <pekko.http.version>1.3.0</pekko.http.version>
+    <pekko.version>1.7.0</pekko.version>
+    <pekko.http.version>1.4.2</pekko.http.version>
     <pekko.grpc.version>1.1.1</pekko.grpc.version>
-    <pekko.management.version>1.1.1</pekko.management.version>
+    <pekko.discovery.version>1.2.1</pekko.discovery.version>
     <scala.version>2.13.18</scala.version>
-    <protobuf.version>3.25.9</protobuf.version>
-    <grpc.version>1.67.1</grpc.version>
-    <netty.version>4.1.142.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <netty.version>4.2.22.Final</netty.version>
     <lmdbjava.version>0.9.3</lmdbjava.version>
     <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -54,7 +54,7 @@
 
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
     <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.1</archunit.version>
@@ -87,6 +87,8 @@
     <test.process.forks>2</test.process.forks>
     <!-- The JDK reads disabledSchemes once, which in a test JVM may be before HttpTransport sets it. -->
     <test.flags>"@${build.folder}/test-jvm.options" "-Dtest.skips=${test.skips}" ${test.jvm.flags} -Djdk.http.auth.tunneling.disabledSchemes=</test.flags>
+    <!-- Pekko refuses to start beside a module of another version. -->
+    <maven.test.dependency.excludes>org.apache.pekko:pekko-discovery_${scala.binary}</maven.test.dependency.excludes>
     <!-- The file in which SkipRecorder lists the skipped tests. -->
     <test.skips/>
     <!-- Failsafe's verdict. Concurrent runs need separate files. -->
@@ -104,18 +106,18 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- ASM and Kotlin in the versions that Lincheck needs; lmdbjava and OkHttp ask for older ones. -->
+      <!-- lmdbjava, OkHttp and Lincheck ask for different versions of ASM and Kotlin. -->
       <dependency>
         <groupId>org.ow2.asm</groupId>
         <artifactId>asm-bom</artifactId>
-        <version>9.9.1</version>
+        <version>9.11.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-bom</artifactId>
-        <version>2.2.0</version>
+        <version>2.5.0</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -128,10 +130,13 @@
       </dependency>
       <dependency>
         <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-bom_${scala.binary}</artifactId>
+        <artifactId>pekko-http_${scala.binary}</artifactId>
         <version>${pekko.http.version}</version>
-        <type>pom</type>
-        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-core_${scala.binary}</artifactId>
+        <version>${pekko.http.version}</version>
       </dependency>
       <dependency>
         <groupId>io.netty</groupId>
@@ -177,16 +182,6 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor_${scala.binary}</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-pki_${scala.binary}</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-http-spray-json_${scala.binary}</artifactId>
-      <optional>true</optional>
-    </dependency>
     <!-- Actors, streams, persistence. -->
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -208,18 +203,6 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-cluster-typed_${scala.binary}</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Finding members. -->
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-discovery_${scala.binary}</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-discovery-kubernetes-api_${scala.binary}</artifactId>
-      <version>${pekko.management.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- Messages and service interfaces of the API, and what they need. -->
@@ -265,6 +248,10 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -425,13 +412,39 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>versions</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <failFast>true</failFast>
+              <rules>
+                <requireJavaVersion>
+                  <version>[${maven.compiler.release},)</version>
+                  <message>Quorate needs JDK ${maven.compiler.release} or later, not ${java.version}: install it, and set JAVA_HOME to it</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Quorate needs Maven 3.10 or later, not ${maven.version}: install it, or use ./mvnw</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Resolves protoc, which generates the messages. GenerateServices adds the services. -->
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>3.10.3</version>
+        <version>5.1.12</version>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
             <sourceDirectory>${project.basedir}/src/main/proto</sourceDirectory>
           </sourceDirectories>
@@ -489,6 +502,7 @@
                 <java sourcefile="src/main/proto/GenerateServices.java" classpathref="maven.plugin.classpath"
                       fork="true" failonerror="true">
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <jvmarg value="--sun-misc-unsafe-memory-access=allow"/>
                   <arg file="${protoc.descriptors}"/>
                   <arg file="${protoc.output}"/>
                 </java>
@@ -952,6 +966,12 @@
             <goals>
               <goal>integration-test</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*</exclude>
+                <exclude>ServiceDiscoveryIT</exclude>
+              </excludes>
+            </configuration>
           </execution>
           <execution>
             <id>verify</id>
@@ -993,6 +1013,14 @@
         </property>
       </activation>
       <dependencies>
+        <!-- Older than the other modules, so no test has it beside them. See the profile discovery. -->
+        <dependency>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-discovery_${scala.binary}</artifactId>
+          <version>${pekko.discovery.version}</version>
+          <scope>provided</scope>
+          <optional>true</optional>
+        </dependency>
         <dependency>
           <groupId>org.junit.jupiter</groupId>
           <artifactId>junit-jupiter-api</artifactId>
@@ -1150,7 +1178,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.8.0</version>
             <executions>
               <execution>
                 <id>rules</id>
@@ -1203,7 +1230,10 @@
                     <arg>-Xlint:all,-processing,-serial,-classfile,-options</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                    <!-- IfChainToSwitch: over an open type, a switch proves nothing and is linked at run time.
+                         InlineFormatString: a script or a page of text is easier to read as a constant.
+                         MixedMutabilityReturnType: callers change no returned list, and its remedy is Guava. -->
+                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:IfChainToSwitch:OFF -Xep:InlineFormatString:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path>
@@ -1267,6 +1297,7 @@
             <configuration>
               <excludes>
                 <exclude>io/quorate/client/micrometer/**</exclude>
+                <exclude>io/quorate/client/pekko/**</exclude>
                 <exclude>io/quorate/client/spring/**</exclude>
                 <exclude>**/junit/**</exclude>
               </excludes>
@@ -1332,8 +1363,8 @@
       </properties>
       <build>
         <defaultGoal>
-          antrun:run@recompile resources:resources compiler:compile resources:testResources
-          compiler:testCompile surefire:test
+          enforcer:enforce@versions antrun:run@recompile resources:resources compiler:compile
+          resources:testResources compiler:testCompile surefire:test
         </defaultGoal>
       </build>
     </profile>
@@ -1389,6 +1420,51 @@
             <configuration>
               <failIfNoTests>false</failIfNoTests>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- This suite also tests the client's service discovery, with a Pekko that has that module. -->
+    <profile>
+      <id>discovery</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>java-client</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>discovery</id>
+                <phase>integration-test</phase>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>ServiceDiscoveryIT</include>
+                  </includes>
+                  <classpathDependencyExcludes>org.apache.pekko:*</classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>org.apache.pekko</groupId>
+                      <artifactId>pekko-discovery_${scala.binary}</artifactId>
+                      <version>${pekko.discovery.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>org.apache.pekko</groupId>
+                      <artifactId>pekko-remote_${scala.binary}</artifactId>
+                      <version>${pekko.discovery.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -135,8 +135,8 @@
     <!-- Without the optional libraries. -->
     <sort id="isolated.jars">
       <fileset dir="${dist}/lib" includes="*.jar signed/*.jar"
-               excludes="pekko-cluster* pekko-coordination* pekko-discovery* pekko-distributed* pekko-remote*
-                         *-pki_* *spray-json* agrona-* asn-one-* HdrHistogram-* picocli-* snakeyaml-*"/>
+               excludes="pekko-cluster* pekko-coordination* pekko-distributed* pekko-remote*
+                         *-pki_* agrona-* asn-one-* HdrHistogram-* picocli-* snakeyaml-*"/>
     </sort>
     <delete dir="${test.folder}"/>
     <unzip dest="${isolated}">

@@ -7,7 +7,8 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2DataFrame;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.DefaultHttp2Headers;
@@ -52,7 +53,7 @@ final class RawCall {
    * @param frames the body, one DATA frame each
    */
   static Result send(int port, Map<String, String> headers, List<byte[]> frames) throws Exception {
-    NioEventLoopGroup group = new NioEventLoopGroup(1);
+    var group = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try {
       Channel connection =
           new Bootstrap()

@@ -25,7 +25,7 @@ import org.junit.platform.testkit.engine.EngineTestKit;
 class HostClassPathIT {
   private static final Duration WITHIN = Duration.ofMinutes(5);
   private static final String PEKKO = "org.apache.pekko:";
-  private static final String NEWER = "1.7.0";
+  private static final String OLDER = "1.2.1";
   private static final String QUORATE = "io.quorate:quorate:" + Version.QUORATE + ":pom";
 
   private static final String POM =
@@ -65,9 +65,9 @@ class HostClassPathIT {
   }
 
   @Test
-  void runsWithANewerPekko() throws Exception {
-    String classPath = resolve(List.of(PEKKO + "pekko-bom_2.13:" + NEWER), QUORATE);
-    assertThat(classPath).contains("pekko-persistence_2.13-" + NEWER);
+  void runsWithAnOlderPekko() throws Exception {
+    String classPath = resolve(List.of(PEKKO + "pekko-bom_2.13:" + OLDER), QUORATE);
+    assertThat(classPath).contains("pekko-persistence_2.13-" + OLDER);
     assertThat(java(classPath, WithPekkoHttp.class.getName())).contains("got v");
   }
 
@@ -75,7 +75,7 @@ class HostClassPathIT {
   void runsWithTheOlderPekkoHttpOfTheProgram() throws Exception {
     String classPath =
         resolve(
-            List.of(PEKKO + "pekko-bom_2.13:1.2.1"),
+            List.of(PEKKO + "pekko-bom_2.13:" + OLDER),
             PEKKO + "pekko-grpc-runtime_2.13:1.1.1",
             QUORATE);
     assertThat(classPath).contains("pekko-http_2.13-1.1.0");
@@ -84,7 +84,7 @@ class HostClassPathIT {
 
   @Test
   void namesTheModulesOfAnotherVersion() throws Exception {
-    String classPath = resolve(List.of(), PEKKO + "pekko-actor_2.13:" + NEWER, QUORATE);
+    String classPath = resolve(List.of(), PEKKO + "pekko-actor_2.13:" + OLDER, QUORATE);
     assertThat(java(classPath, LeanProgram.class.getName()))
         .containsPattern("refused: the Pekko modules .*pekko-bom_2.13.*pekko-persistence");
   }
@@ -135,7 +135,7 @@ class HostClassPathIT {
             "mvn",
             "-B",
             "-q",
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
             "-Dmdep.outputFile=class-path.txt"));
     return String.join(
         File.pathSeparator,

@@ -2,7 +2,8 @@ package io.quorate.chaos.availability;
 
 import com.google.protobuf.MessageLite;
 import io.netty.channel.EventLoop;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.base.EtcdError.Code;
@@ -25,7 +26,9 @@ final class PlainClient implements AutoCloseable {
   private static final Duration BACKOFF = Duration.ofMillis(25);
 
   private final EventLoop loop =
-      new NioEventLoopGroup(1, new DefaultThreadFactory("chaos-client", true)).next();
+      new MultiThreadIoEventLoopGroup(
+              1, new DefaultThreadFactory("chaos-client", true), NioIoHandler.newFactory())
+          .next();
   private final List<PlainConnection> connections;
   private int turn;
 
@@ -44,7 +47,7 @@ final class PlainClient implements AutoCloseable {
   /** Runs {@code task} on the client's thread, unless the client is closed before. */
   void schedule(Duration delay, Runnable task) {
     if (!loop.isShuttingDown()) {
-      var unused = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = loop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
   }
 
@@ -75,7 +78,7 @@ final class PlainClient implements AutoCloseable {
       return;
     }
     PlainStream<Q, A> stream = new PlainStream<>(method, request, result::complete);
-    var unused =
+    var _ =
         result.whenComplete((response, failure) -> {
           if (failure != null) {
             schedule(Duration.ZERO, () -> stream.end(Code.CANCELLED, ""));

@@ -11,7 +11,7 @@ final class MessageText {
   private MessageText() {}
 
   static String of(Message message) {
-    String text = TextFormat.shortDebugString(message);
+    String text = TextFormat.printer().emittingSingleLine(true).printToString(message).strip();
     return RUN.matcher(text).replaceAll(run -> run.group(1) + "{" + run.group().length() + "}");
   }
 }

@@ -3,10 +3,11 @@ package io.quorate.client.wire;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
@@ -64,9 +65,10 @@ final class IoThreads {
   IoThreads(int count, ClientClock clock) {
     this.clock = clock;
     this.group =
-        Epoll.isAvailable()
-            ? new EpollEventLoopGroup(count, factory)
-            : new NioEventLoopGroup(count, factory);
+        new MultiThreadIoEventLoopGroup(
+            count,
+            factory,
+            Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     this.firstLoop = (EventLoop) group.iterator().next();
     this.watchdog = new Watchdog(group);
     factory.threads.add(watchdog.start());
@@ -111,7 +113,7 @@ final class IoThreads {
   }
 
   Class<? extends Channel> channelType() {
-    return group instanceof EpollEventLoopGroup ? EpollSocketChannel.class : NioSocketChannel.class;
+    return Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class;
   }
 
   /** The event loop on which the state of the client changes. */
@@ -129,7 +131,7 @@ final class IoThreads {
    * the threads, since their group reports its end while the last thread still runs.
    */
   void close() {
-    var unused = group.shutdownGracefully(0, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    var _ = group.shutdownGracefully(0, STOP_MILLIS_MAX, TimeUnit.MILLISECONDS);
     if (isIoThread(Thread.currentThread())) {
       return;
     }

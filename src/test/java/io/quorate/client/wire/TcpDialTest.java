@@ -13,11 +13,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.DefaultSocketChannelConfig;
 import io.netty.channel.socket.SocketChannelConfig;
 import io.netty.channel.socket.nio.NioChannelOption;
@@ -63,7 +64,10 @@ class TcpDialTest {
 
   private Channel dial(boolean isNio, InetSocketAddress... addresses) throws Exception {
     assumeThat(isNio || Epoll.isAvailable()).isTrue();
-    group = isNio ? new NioEventLoopGroup(1) : new EpollEventLoopGroup(1);
+    group =
+        isNio
+            ? new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory())
+            : new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     EventLoop loop = group.next();
     CompletableFuture<Channel> result = new CompletableFuture<>();
     TcpDial dial =
