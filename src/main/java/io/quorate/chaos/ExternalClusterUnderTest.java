@@ -79,7 +79,7 @@ final class ExternalClusterUnderTest implements ClusterUnderTest {
               .withoutConnectionLog()
               .callTimeout(ANSWER_WITHIN)
               .open()) {
-        Maintenance.Status unused = client.maintenance().status().toCompletableFuture().join();
+        Maintenance.Status _ = client.maintenance().status().toCompletableFuture().join();
         long revision = client.range(Range.of("nothing")).toCompletableFuture().join().revision();
         if (revision != 1) {
           throw new IOException(

@@ -125,7 +125,7 @@ public final class ClientBuilder {
       throw new IllegalArgumentException("a client needs at least one endpoint");
     }
     for (String text : texts) {
-      var unused = Endpoint.parse(text);
+      var _ = Endpoint.parse(text);
     }
     return new ClientBuilder(new Listed(List.copyOf(texts)));
   }

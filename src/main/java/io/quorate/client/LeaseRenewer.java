@@ -142,7 +142,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
               return lease;
             },
             sentAt::set);
-    var unused =
+    var _ =
         call.whenComplete((lease, failure) -> {
           if (lease == null) {
             var ignored = registered.thenAccept(this::drop);

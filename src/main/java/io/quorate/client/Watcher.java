@@ -40,7 +40,7 @@ public final class Watcher implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    var unused = subscription.thenAccept(Subscription::cancel);
+    var _ = subscription.thenAccept(Subscription::cancel);
   }
 
   private final class Receiver<T> implements Subscriber<T> {

@@ -55,7 +55,7 @@ public final class Quorate implements AutoCloseable {
    */
   public static CompletableFuture<Quorate> startAsync(QuorateOptions options) {
     CompletableFuture<Quorate> started = new CompletableFuture<>();
-    var unused =
+    var _ =
         Daemons.call("quorate-start", () -> start(options))
             .whenComplete((cluster, failure) -> {
               if (failure != null) {

@@ -211,7 +211,7 @@ public final class Availability {
             .map(id -> cluster.askIfReachable(id, request, Bytes.EMPTY, timeout))
             .map(answer -> answer.thenRun(onAnswer).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    var unused = CompletableFuture.allOf(answers).handle((all, failure) -> enough.complete(false));
+    var _ = CompletableFuture.allOf(answers).handle((all, failure) -> enough.complete(false));
     return enough;
   }
 

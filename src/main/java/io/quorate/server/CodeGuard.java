@@ -33,7 +33,7 @@ final class CodeGuard {
   /** Java reads its cryptographic policy from files at the first use. */
   private static void loadCryptography() {
     try {
-      var unused = Mac.getInstance("HmacSHA256");
+      var _ = Mac.getInstance("HmacSHA256");
       LOG.debug("loaded the cryptography");
     } catch (GeneralSecurityException | LinkageError e) {
       // A member without TLS and passwords does not need it.

@@ -116,8 +116,7 @@ final class HeapBreaker implements MetricsSource {
             .toList();
     for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       ((NotificationEmitter) collector)
-          .addNotificationListener(
-              (event, unused) -> collected(usedBytes(event, pools)), null, null);
+          .addNotificationListener((event, _) -> collected(usedBytes(event, pools)), null, null);
     }
   }
 
@@ -170,7 +169,7 @@ final class HeapBreaker implements MetricsSource {
           .log("heap is nearly full; closing the connections that have sent most");
     }
     long next = pauseMillis * 3 / 2;
-    var unused = thread.schedule(() -> relieve(next), pauseMillis, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(() -> relieve(next), pauseMillis, TimeUnit.MILLISECONDS);
   }
 
   private long percent(int percent) {

@@ -96,7 +96,7 @@ final class HeapSizer {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(Daemons.named("quorate-heap-sizer"));
     // Loading the management classes now would delay the start.
-    var unused = timer.schedule(() -> manage(timer), CHECK_SECONDS, TimeUnit.SECONDS);
+    var _ = timer.schedule(() -> manage(timer), CHECK_SECONDS, TimeUnit.SECONDS);
   }
 
   private static void manage(ScheduledExecutorService timer) {
@@ -115,7 +115,7 @@ final class HeapSizer {
               Arrays.stream(bytes).sum(),
               collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionTime).sum());
         };
-    var unused = timer.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(check, 0, CHECK_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Sets the flags of {@code jvm} for a mode. Their present values are those of a busy member. */

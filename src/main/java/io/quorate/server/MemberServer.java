@@ -125,7 +125,7 @@ public final class MemberServer implements RunningMember {
   static MemberServer startInOwnProcess(MemberStarter.Request request) throws StartException {
     MemberServer member = start(request);
     // The management classes would delay the start.
-    var unused =
+    var _ =
         member
             .ready
             .copy()
@@ -146,7 +146,7 @@ public final class MemberServer implements RunningMember {
       throws StartException {
     try {
       // Uses the time in which another thread still loads the store's native libraries.
-      var unused = ApplicationConf.libraryDefaults();
+      var _ = ApplicationConf.libraryDefaults();
       request.dataDir().checkRestore();
       NodeSettings settings = NodeFlags.settings(request, bootstrapped, tls);
       // Opening the store writes, too: it rolls back an unfinished entry, for example.

@@ -184,12 +184,11 @@ final class Injection implements Closeable {
     int leader = all.get(0).getLeader() == all.get(0).getHeader().getMemberId() ? 0 : 1;
     long next = all.get(1 - leader).getHeader().getMemberId();
     MoveLeaderRequest move = MoveLeaderRequest.newBuilder().setTargetID(next).build();
-    var unused = cluster.call(running.get(leader), RpcMethods.MOVE_LEADER, move);
+    var _ = cluster.call(running.get(leader), RpcMethods.MOVE_LEADER, move);
   }
 
   private void defragment() throws IOException {
-    var unused =
-        cluster.call(victim, RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+    var _ = cluster.call(victim, RpcMethods.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
   }
 
   private static RangeRequest below(String folder) {

@@ -45,7 +45,7 @@ final class PlainConnection {
   /** Connects, and keeps doing so until the event loop ends. */
   void connect() {
     if (!loop.isShuttingDown()) {
-      var unused =
+      var _ =
           new Bootstrap()
               .group(loop)
               .channel(NioSocketChannel.class)
@@ -99,7 +99,7 @@ final class PlainConnection {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
 
     private void onEnd(Channel channel) {
@@ -107,8 +107,7 @@ final class PlainConnection {
         ready = null;
         connect();
       } else if (!wasReady) {
-        var unused =
-            loop.schedule(PlainConnection.this::connect, backoffMillis, TimeUnit.MILLISECONDS);
+        var _ = loop.schedule(PlainConnection.this::connect, backoffMillis, TimeUnit.MILLISECONDS);
         backoffMillis = Math.min(BACKOFF_MILLIS_MAX, backoffMillis * BACKOFF_PERCENT / 100);
       }
     }

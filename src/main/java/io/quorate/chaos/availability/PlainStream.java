@@ -79,7 +79,7 @@ final class PlainStream<Q extends MessageLite, A extends MessageLite>
     if (method.equals(RpcMethods.WATCH)) {
       headers.add("hasleader", "true");
     }
-    var unused = channel.write(new DefaultHttp2HeadersFrame(headers));
+    var _ = channel.write(new DefaultHttp2HeadersFrame(headers));
     send(first);
   }
 
@@ -90,7 +90,7 @@ final class PlainStream<Q extends MessageLite, A extends MessageLite>
       ByteBuf framed = Unpooled.buffer().writeByte(0).writeInt(bytes.length).writeBytes(bytes);
       boolean isLast =
           !method.equals(RpcMethods.WATCH) && !method.equals(RpcMethods.LEASE_KEEP_ALIVE);
-      var unused = channel.writeAndFlush(new DefaultHttp2DataFrame(framed, isLast));
+      var _ = channel.writeAndFlush(new DefaultHttp2DataFrame(framed, isLast));
     }
   }
 
@@ -150,7 +150,7 @@ final class PlainStream<Q extends MessageLite, A extends MessageLite>
   /** Ends the stream; only the first status counts. */
   void end(Code code, String text) {
     if (status.complete(new EtcdException(code, text)) && channel != null) {
-      var unused = channel.close();
+      var _ = channel.close();
     }
   }
 }

@@ -124,7 +124,7 @@ public final class TrialCluster implements AutoCloseable {
       try {
         MemberProcess leader = null;
         for (MemberProcess member : members()) {
-          var unused = call(member, RpcMethods.RANGE, read);
+          var _ = call(member, RpcMethods.RANGE, read);
           StatusResponse status =
               call(member, RpcMethods.STATUS, StatusRequest.getDefaultInstance());
           leader = status.getLeader() == status.getHeader().getMemberId() ? member : leader;
@@ -150,7 +150,7 @@ public final class TrialCluster implements AutoCloseable {
                 .setKey(ByteString.copyFromUtf8(prefix + i))
                 .setValue(value)
                 .build();
-        var unused =
+        var _ =
             client
                 .call(RpcMethods.PUT, put, TIMEOUT)
                 .whenComplete((done, failure) -> inFlight.release());

@@ -34,6 +34,7 @@ final class FindingBuilder {
   }
 
   /** Records a violation. The facts may be in any order and contain duplicates. */
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   void broken(String why, List<? extends Fact> facts) {
     if (violations++ == 0) {
       firstViolation = why;

@@ -51,7 +51,7 @@ record LockHold(
             new LockHold(
                 each, null, shares.get(holder), evictions.getOrDefault(holder, List.of())));
       } else if (!places.isEmpty()) {
-        int place = places.remove(places.size() - 1);
+        int place = places.removeLast();
         LockHold hold = ofLock.get(place);
         ofLock.set(place, new LockHold(hold.acquired, each, hold.shared, hold.evictions));
       }

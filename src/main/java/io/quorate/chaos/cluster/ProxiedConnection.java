@@ -106,6 +106,7 @@ final class ProxiedConnection {
   }
 
   /** Handles a ready socket. */
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   void ready(SelectionKey key, ByteBuffer buffer) {
     Side side = key == dialer.key ? dialer : target;
     try {

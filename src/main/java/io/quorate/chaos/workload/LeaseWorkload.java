@@ -78,7 +78,7 @@ final class LeaseWorkload implements Workload {
       heldLease.lease().abandon();
     } else {
       // The result does not matter, since the lease expires at the latest.
-      var unused = heldLease.lease().revoke();
+      var _ = heldLease.lease().revoke();
     }
   }
 

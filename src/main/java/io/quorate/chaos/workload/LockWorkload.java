@@ -108,7 +108,7 @@ final class LockWorkload implements Workload {
                   return work;
                 })
             .toCompletableFuture();
-    var unused = result.whenComplete((done, failure) -> begun.complete(Optional.empty()));
+    var _ = result.whenComplete((done, failure) -> begun.complete(Optional.empty()));
     Optional<Mutex.Held> held = begun.join();
     if (held.isEmpty()) {
       RecordingClient.await(result);

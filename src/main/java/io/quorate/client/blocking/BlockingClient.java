@@ -159,7 +159,7 @@ public final class BlockingClient {
       return await(granted.copy());
     } catch (ClientException.Interrupted e) {
       // Nobody else could stop the keep-alives.
-      var unused = granted.thenAccept(Lease::revoke);
+      var _ = granted.thenAccept(Lease::revoke);
       throw e;
     }
   }

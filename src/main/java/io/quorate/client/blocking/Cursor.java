@@ -137,7 +137,7 @@ public final class Cursor<T> implements Iterable<T>, AutoCloseable {
   public void close() {
     isClosed = true;
     ahead.complete(Optional.empty());
-    var unused = subscription.thenAccept(Subscription::cancel);
+    var _ = subscription.thenAccept(Subscription::cancel);
   }
 
   private final class Receiver implements Subscriber<T> {

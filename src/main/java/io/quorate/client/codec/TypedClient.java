@@ -170,7 +170,7 @@ public final class TypedClient<T> {
         mapped.completeExceptionally(failure);
       }
     });
-    var unused = mapped.whenComplete((result, failure) -> call.toCompletableFuture().cancel(false));
+    var _ = mapped.whenComplete((result, failure) -> call.toCompletableFuture().cancel(false));
     return mapped;
   }
 }

@@ -50,7 +50,7 @@ public final class Attempts<T> {
       Consumer<T> discard) {
     Attempts<T> attempts = new Attempts<>(result, operation, isRepeated, discard);
     attempts.attempt(1);
-    var unused = result.whenComplete((done, failure) -> attempts.cancel());
+    var _ = result.whenComplete((done, failure) -> attempts.cancel());
     return attempts;
   }
 

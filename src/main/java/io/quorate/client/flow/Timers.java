@@ -65,7 +65,7 @@ public final class Timers {
 
   /** Runs {@code work} on {@code executor} after {@code delay}. */
   public static void schedule(Duration delay, Executor executor, Runnable work) {
-    var unused = start(delay, executor, work);
+    var _ = start(delay, executor, work);
   }
 
   /** Runs {@code work}, which must not block, after {@code delay}. */
@@ -76,7 +76,7 @@ public final class Timers {
   /** Runs {@code onTimeout} unless {@code future} is done {@code within} that time. */
   public static void limit(CompletableFuture<?> future, Duration within, Runnable onTimeout) {
     Future<?> timer = start(within, CALLBACKS, onTimeout);
-    var unused = future.whenComplete((done, failure) -> timer.cancel(false));
+    var _ = future.whenComplete((done, failure) -> timer.cancel(false));
   }
 
   private static Future<?> start(Duration delay, Executor executor, Runnable work) {

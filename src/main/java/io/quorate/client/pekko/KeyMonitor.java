@@ -30,7 +30,7 @@ final class KeyMonitor implements Flow.Subscriber<WatchSignal> {
 
   @Override
   public void onSubscribe(Flow.Subscription subscription) {
-    var unused = ended.whenComplete((reason, cancelled) -> subscription.cancel());
+    var _ = ended.whenComplete((reason, cancelled) -> subscription.cancel());
     subscription.request(Long.MAX_VALUE);
   }
 

@@ -343,7 +343,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
       drop();
       return false;
     }
-    var unused = held.monitor().thenAccept(reason -> lose(held, reason, callbacks));
+    var _ = held.monitor().thenAccept(reason -> lose(held, reason, callbacks));
     lease
         .lost()
         .thenAccept(lost -> lose(held, new IllegalStateException(lost.message()), callbacks));
@@ -359,7 +359,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
     drop();
     if (callback != null) {
       String message = "lease " + settings().leaseName() + " is lost: " + reason.getMessage();
-      var unused =
+      var _ =
           CompletableFuture.runAsync(
                   () -> callback.apply(Option.apply(exception(message, reason))), executor)
               .exceptionally(failure -> {

@@ -64,7 +64,7 @@ public final class QuorateServiceDiscovery extends ServiceDiscovery {
         Duration.ofNanos(resolveTimeout.toNanos()),
         () ->
             read.completeExceptionally(attempts.explain(new DiscoveryTimeoutException(timedOut))));
-    var unused =
+    var _ =
         read.thenApply(found -> resolve(lookup, keys, found))
             .whenComplete((resolved, failure) -> {
               if (failure == null) {

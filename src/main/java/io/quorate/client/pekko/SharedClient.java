@@ -71,7 +71,7 @@ public final class SharedClient implements Extension {
   void closeAfter(CompletableFuture<?> work) {
     Object id = new Object();
     unfinished.put(id, work);
-    var unused = work.whenComplete((result, failure) -> unfinished.remove(id));
+    var _ = work.whenComplete((result, failure) -> unfinished.remove(id));
   }
 
   /** Blocks, so that the termination of the system, and then the JVM, waits for it. */

@@ -23,7 +23,7 @@ final class ChangeWatch extends WatchSubscriber {
    */
   static CompletableFuture<Void> await(Client client, Watch watch, Predicate<Change> isAwaited) {
     ChangeWatch subscriber = new ChangeWatch(isAwaited);
-    var unused = subscriber.changed.whenComplete((done, failure) -> subscriber.cancel());
+    var _ = subscriber.changed.whenComplete((done, failure) -> subscriber.cancel());
     client.watch(watch).subscribe(subscriber);
     return subscriber.changed;
   }

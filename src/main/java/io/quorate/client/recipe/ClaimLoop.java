@@ -201,7 +201,7 @@ final class ClaimLoop {
         future.completeExceptionally(new RecipeException.Crowded(WAITERS_MAX));
       } else {
         waiters.add(waiter);
-        var unused = future.whenComplete((done, why) -> execute(() -> waiters.remove(waiter)));
+        var _ = future.whenComplete((done, why) -> execute(() -> waiters.remove(waiter)));
         waiter.check();
       }
     });
@@ -216,7 +216,7 @@ final class ClaimLoop {
   /** Completes after {@link #closeAsync}; fails with the reason of any other end. */
   CompletionStage<Void> ended() {
     ClientFuture<Void> copy = new ClientFuture<>();
-    var unused = ended.whenComplete((done, failure) -> settle(copy, failure));
+    var _ = ended.whenComplete((done, failure) -> settle(copy, failure));
     return copy;
   }
 

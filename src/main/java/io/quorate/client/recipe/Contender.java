@@ -68,7 +68,7 @@ final class Contender<T> {
   @SuppressWarnings("ReferenceEquality")
   private void onGranted(Lease granted) {
     // The caller may end the future in any way, for example with orTimeout or completeOnTimeout.
-    var unused =
+    var _ =
         result.whenComplete((done, failure) -> {
           stopWaiting();
           if (done == null || done != handedOver) {
@@ -190,7 +190,7 @@ final class Contender<T> {
             watch.at(revision + 1).without(Watch.Filter.PUTS),
             change -> keys.contains(change.key()));
     deletion = deleted;
-    var unused =
+    var _ =
         deleted.whenComplete((done, failure) -> {
           if (failure != null) {
             retry(failure, () -> findPredecessors(claim));

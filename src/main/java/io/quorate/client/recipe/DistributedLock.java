@@ -105,8 +105,7 @@ public class DistributedLock {
       CompletionStage<Held> acquisition,
       Function<? super Held, ? extends CompletionStage<T>> work) {
     RecipeFuture<T> result = new RecipeFuture<>(() -> {});
-    var unused =
-        result.whenComplete((done, failure) -> acquisition.toCompletableFuture().cancel(false));
+    var _ = result.whenComplete((done, failure) -> acquisition.toCompletableFuture().cancel(false));
     acquisition.whenComplete((held, failure) -> {
       if (failure != null) {
         result.completeExceptionally(failure);

@@ -49,7 +49,7 @@ record QueueScans(Client client, String name) {
     for (var scan = next(backlog); scan != null; scan = next(backlog)) {
       CompletableFuture<?> ended = scan.get().toCompletableFuture();
       if (!ended.isDone()) {
-        var unused = ended.whenComplete((done, failure) -> drain(backlog));
+        var _ = ended.whenComplete((done, failure) -> drain(backlog));
         return;
       }
     }

@@ -218,7 +218,7 @@ public final class Registration implements AutoCloseable {
     private void awaitFreeKey(long since) {
       change =
           ChangeWatch.await(client, Watch.of(key).at(since + 1), each -> each.kv().lease() == 0);
-      var unused =
+      var _ =
           change.whenComplete((done, failure) -> {
             if (failure != null) {
               claimed.completeExceptionally(failure);

@@ -82,7 +82,7 @@ final class AuthTokens {
     }
     CompletableFuture<String> started = new CompletableFuture<>();
     renewal = started;
-    var unused =
+    var _ =
         channel
             .call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken)
             .whenComplete((issued, failure) -> {

@@ -82,7 +82,7 @@ public final class ClientTls {
     }
     engine.setSSLParameters(parameters);
     // Netty probes the JDK's TLS once, which reads files. Otherwise an I/O thread would do that.
-    var unused = SslProvider.isTlsv13Supported(SslProvider.JDK);
+    var _ = SslProvider.isTlsv13Supported(SslProvider.JDK);
     return new Handshake(engine, own.map(shown -> shown.chain().get(0)));
   }
 }

@@ -145,7 +145,7 @@ final class Dialer {
 
     private void install(Channel channel, Optional<ClientTls.Handshake> handshake) {
       if (connection.isClosed()) {
-        var unused = channel.close();
+        var _ = channel.close();
         return;
       }
       if (handshake.isPresent()) {

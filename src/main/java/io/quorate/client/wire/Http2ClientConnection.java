@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * of the connection. Tasks that other threads submit while the event loop is busy are written with
  * one flush.
  */
+@SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
 final class Http2ClientConnection {
   /** The connection is replaced before its stream ids run out. */
   private static final int STREAM_ID_MAX = Integer.MAX_VALUE - 1_024;
@@ -326,7 +327,7 @@ final class Http2ClientConnection {
     if (ctx != null && !isClosed) {
       long code = Http2Error.CANCEL.code();
       // The encoder knows whether the stream was queued and the server has not seen it yet.
-      var unused = http2.encoder().writeRstStream(ctx, exchange.id(), code, ctx.newPromise());
+      var _ = http2.encoder().writeRstStream(ctx, exchange.id(), code, ctx.newPromise());
       // Netty would close it only after the flush, and log each frame that arrives until then.
       Http2Stream stream = http2.connection().stream(exchange.id());
       if (stream != null) {
@@ -448,7 +449,7 @@ final class Http2ClientConnection {
       return false;
     }
     isPingUnanswered = true;
-    var unused = http2.encoder().writePing(ctx, false, 0, ctx.newPromise());
+    var _ = http2.encoder().writePing(ctx, false, 0, ctx.newPromise());
     flushNow();
     return true;
   }
@@ -485,7 +486,7 @@ final class Http2ClientConnection {
     }
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
-      var unused = ctx.channel().close();
+      var _ = ctx.channel().close();
     }
     listener.onClosed(this, why);
   }

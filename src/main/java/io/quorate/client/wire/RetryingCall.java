@@ -197,7 +197,7 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
 
   /** Starts the first attempt once the auth token is there. The call time-out includes the wait. */
   private void startAttemptAfter(CompletionStage<String> renewal) {
-    var unused =
+    var _ =
         renewal.whenComplete((token, failure) -> {
           if (failure == null) {
             startAttempt(null);

@@ -96,7 +96,7 @@ final class TcpDial {
       pending.clear();
       untried.clear();
       for (Channel loser : losers) {
-        var unused = loser.close();
+        var _ = loser.close();
       }
       onConnected.accept(attempt.channel());
       return;

@@ -455,7 +455,7 @@ public final class StoreView {
       if (first == null || second == null) {
         return first != null ? first : second;
       }
-      return direction * first.key().compareTo(second.key()) <= 0 ? first : second;
+      return direction * Integer.signum(first.key().compareTo(second.key())) <= 0 ? first : second;
     }
 
     private @Nullable RevisionRow within(@Nullable RevisionRow candidate) {

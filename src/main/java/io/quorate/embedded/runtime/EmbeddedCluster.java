@@ -214,7 +214,7 @@ public final class EmbeddedCluster implements RunningCluster {
   private static CompletableFuture<Void> allOrFirstFailure(List<CompletableFuture<Void>> all) {
     CompletableFuture<Void> whole = CompletableFuture.allOf(all.toArray(CompletableFuture[]::new));
     for (CompletableFuture<Void> one : all) {
-      var unused =
+      var _ =
           one.exceptionally(failure -> {
             whole.completeExceptionally(failure);
             return null;

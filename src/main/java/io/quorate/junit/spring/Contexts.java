@@ -39,8 +39,7 @@ public final class Contexts {
   // The replacement exists only since Jupiter 6.
   @SuppressWarnings("deprecation")
   public static Object getOrCreate(Store store, Object key, Supplier<Object> maker) {
-    return unwrap(
-        Objects.requireNonNull(store.getOrComputeIfAbsent(key, unused -> wrap(maker.get()))));
+    return unwrap(Objects.requireNonNull(store.getOrComputeIfAbsent(key, _ -> wrap(maker.get()))));
   }
 
   /** The value that {@link #getOrCreate} has created for the key {@code type}. */

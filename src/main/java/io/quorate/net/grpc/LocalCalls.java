@@ -168,7 +168,7 @@ public final class LocalCalls {
 
     @Override
     public void onDone(Runnable action) {
-      var unused = message.whenComplete((done, failure) -> action.run());
+      var _ = message.whenComplete((done, failure) -> action.run());
     }
   }
 

@@ -107,7 +107,7 @@ final class CodecChannel extends EmbeddedChannel {
         next.getBytes(next.readerIndex(), scratch, gathered, length);
         gathered += length;
       }
-      var unused = buffer.remove();
+      var _ = buffer.remove();
     }
     return taken.concat(copy(scratch, gathered));
   }

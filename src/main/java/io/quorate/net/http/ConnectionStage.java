@@ -175,7 +175,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     @Override
     public void postStop() {
       ready.suppressWakeups(); // nobody is woken any more
-      var unused = channel.close();
+      var _ = channel.close();
       clients.close(memory);
       registry.closed(control);
       control.closed.complete(null);
@@ -209,7 +209,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         case READY -> {}
         case SHUT_DOWN -> {
           if (connection == null) {
-            var unused = channel.close();
+            var _ = channel.close();
           } else {
             connection.shutDown();
           }

@@ -57,7 +57,7 @@ final class Http1Exchange extends HttpExchange {
     HttpResponse response = new DefaultHttpResponse(version, status(head));
     addHeaders(response, head);
     HttpUtil.setTransferEncodingChunked(response, version.equals(HttpVersion.HTTP_1_1));
-    var unused = ctx.writeAndFlush(response);
+    var _ = ctx.writeAndFlush(response);
   }
 
   @Override
@@ -74,6 +74,6 @@ final class Http1Exchange extends HttpExchange {
 
   @Override
   void reset() {
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

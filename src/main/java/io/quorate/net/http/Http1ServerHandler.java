@@ -238,7 +238,7 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
 
   private void closeIfOver() {
     if (isInputClosed && exchange != null && exchange.endsWithInput()) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     } else if (isLast && exchange == null && pipelined.isEmpty()) {
       ctx.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
@@ -298,6 +298,6 @@ final class Http1ServerHandler extends SimpleChannelInboundHandler<HttpObject>
   @Override
   public void exceptionCaught(ChannelHandlerContext at, Throwable cause) {
     context.guard().reportOfCodec(cause);
-    var unused = at.close();
+    var _ = at.close();
   }
 }

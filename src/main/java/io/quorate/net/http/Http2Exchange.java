@@ -46,7 +46,7 @@ final class Http2Exchange extends HttpExchange {
 
   @Override
   void writeHead(HeaderFields head) {
-    var unused = writeHeaders(head, false);
+    var _ = writeHeaders(head, false);
   }
 
   @Override
@@ -89,7 +89,7 @@ final class Http2Exchange extends HttpExchange {
   }
 
   private void reset(Http2Error reason) {
-    var unused = encoder().writeRstStream(ctx, stream.id(), reason.code(), ctx.newPromise());
+    var _ = encoder().writeRstStream(ctx, stream.id(), reason.code(), ctx.newPromise());
   }
 
   @Override

@@ -204,15 +204,14 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     int id = error.streamId();
     try {
       if (!outbound && !connection().streamMayHaveExisted(id)) {
-        var unused = connection().remote().createStream(id, false);
+        var _ = connection().remote().createStream(id, false);
       }
     } catch (Http2Exception e) {
       onConnectionError(at, outbound, cause, e);
       return;
     }
     if (error instanceof Http2Exception.HeaderListSizeException size && size.duringDecode()) {
-      var unused =
-          encoder().writeHeaders(at, id, HEADERS_TOO_LARGE.http2(), 0, true, at.newPromise());
+      var _ = encoder().writeHeaders(at, id, HEADERS_TOO_LARGE.http2(), 0, true, at.newPromise());
     } else {
       super.onStreamError(at, outbound, cause, error);
     }
@@ -251,7 +250,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     if (narrow != isNarrowed) {
       isNarrowed = narrow;
       int bytes = narrow ? NARROW_WINDOW_BYTES : Http2CodecUtil.DEFAULT_WINDOW_SIZE;
-      var unused =
+      var _ =
           encoder()
               .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
     }
@@ -267,7 +266,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   public void shutDown() {
     if (!connection().goAwaySent()) {
       sendGoAway(Integer.MAX_VALUE);
-      var unused = encoder().writePing(ctx, false, GOAWAY_PING, ctx.newPromise());
+      var _ = encoder().writePing(ctx, false, GOAWAY_PING, ctx.newPromise());
       flush(ctx);
     }
   }
@@ -281,7 +280,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   }
 
   private void sendGoAway(int lastStream) {
-    var unused =
+    var _ =
         goAway(
             ctx, lastStream, Http2Error.NO_ERROR.code(), Unpooled.EMPTY_BUFFER, ctx.newPromise());
   }
@@ -294,12 +293,12 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
 
   @Override
   public void onInputClosed() {
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 
   @Override
   public boolean ping() {
-    var unused = encoder().writePing(ctx, false, 0, ctx.newPromise());
+    var _ = encoder().writePing(ctx, false, 0, ctx.newPromise());
     flush(ctx);
     return true;
   }
@@ -467,7 +466,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     public void onPingRead(ChannelHandlerContext at, long content) {
       context.memory().decoded();
       if (strikes.isTooMany(System.nanoTime(), connection().numActiveStreams() > 0)) {
-        var unused =
+        var _ =
             goAway(
                 at,
                 connection().remote().lastStreamCreated(),

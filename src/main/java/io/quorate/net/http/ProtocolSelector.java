@@ -70,7 +70,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
         return true;
       }
     }
-    var unused = ctx.close();
+    var _ = ctx.close();
     return false;
   }
 

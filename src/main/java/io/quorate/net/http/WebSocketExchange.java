@@ -64,7 +64,7 @@ final class WebSocketExchange extends HttpExchange {
   @Override
   void writeEnd(HeaderFields trailers) {
     if (isInMessage) {
-      var unused = sendFrame(Unpooled.EMPTY_BUFFER, true);
+      var _ = sendFrame(Unpooled.EMPTY_BUFFER, true);
     }
     ctx.writeAndFlush(new CloseWebSocketFrame(WebSocketCloseStatus.NORMAL_CLOSURE))
         .addListener(ChannelFutureListener.CLOSE);
@@ -72,6 +72,6 @@ final class WebSocketExchange extends HttpExchange {
 
   @Override
   void reset() {
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

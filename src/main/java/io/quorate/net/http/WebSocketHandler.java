@@ -67,7 +67,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
         WebSocketDecoderConfig.newBuilder()
             .maxFramePayloadLength(context.handler().frameBytesMax())
             .build();
-    var unused =
+    var _ =
         new WebSocketServerHandshaker13(request.uri(), TOKEN_PROTOCOL, limits)
             .handshake(
                 ctx.channel(),
@@ -104,7 +104,7 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
     if (frame instanceof CloseWebSocketFrame) {
       ctx.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
     } else if (frame instanceof PingWebSocketFrame) {
-      var unused = ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
+      var _ = ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
     } else if (!(frame instanceof PongWebSocketFrame)) {
       if (frame.content().isReadable()) {
         exchange.onData(frame.content());
@@ -148,6 +148,6 @@ final class WebSocketHandler extends ChannelInboundHandlerAdapter implements Htt
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     context.guard().reportOfCodec(cause);
-    var unused = ctx.close();
+    var _ = ctx.close();
   }
 }

@@ -30,7 +30,7 @@ final class OpenConnections {
       Flow<ByteString, ByteString, NotUsed> flow,
       Runnable closer,
       BiConsumer<Done, @Nullable Throwable> onEnd) {
-    return flow.watchTermination((unused, ended) -> {
+    return flow.watchTermination((_, ended) -> {
       opened(closer);
       ended.whenComplete((done, error) -> {
         LinkageErrors.notice(error);

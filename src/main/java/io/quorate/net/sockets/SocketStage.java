@@ -100,7 +100,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       if (connecting.isDone()) {
         attempt(this::onConnected);
       } else {
-        var unused = connecting.whenComplete((opened, failure) -> later.invoke(this::onConnected));
+        var _ = connecting.whenComplete((opened, failure) -> later.invoke(this::onConnected));
       }
     }
 
@@ -128,7 +128,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
 
     @Override
     public void postStop() {
-      var unused = connecting.thenAccept(this::close);
+      var _ = connecting.thenAccept(this::close);
     }
 
     private void close(SocketChannel opened) {

@@ -157,7 +157,7 @@ final class TcpConnector {
 
   private void after(Duration delay, Runnable task) {
     Cancellable timer = system.scheduler().scheduleOnce(delay, task, system.dispatcher());
-    var unused = connected.whenComplete((channel, failure) -> timer.cancel());
+    var _ = connected.whenComplete((channel, failure) -> timer.cancel());
   }
 
   /** Asks the operating system for the state of the attempt. */

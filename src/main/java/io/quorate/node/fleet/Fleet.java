@@ -166,7 +166,7 @@ public final class Fleet {
 
   private synchronized void scheduleCheck(Duration delay) {
     if (thread != null && !stopped) {
-      Future<?> unused = thread.schedule(this::check, delay.toMillis(), TimeUnit.MILLISECONDS);
+      Future<?> _ = thread.schedule(this::check, delay.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
@@ -215,6 +215,7 @@ public final class Fleet {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   private void ended(ActorSystem<Void> terminated) {
     if (terminated == system) {
       giveUp(new IllegalStateException("its actor system has terminated"));

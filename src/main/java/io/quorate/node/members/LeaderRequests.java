@@ -28,7 +28,7 @@ final class LeaderRequests {
     Request request = new Request(asked, outcome);
     long number = numbers.incrementAndGet();
     waiting.put(number, request);
-    var unused = outcome.whenComplete((result, failure) -> waiting.remove(number));
+    var _ = outcome.whenComplete((result, failure) -> waiting.remove(number));
     failIfDeposed(request);
     return outcome;
   }

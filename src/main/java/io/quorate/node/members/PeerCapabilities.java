@@ -184,7 +184,7 @@ public final class PeerCapabilities {
 
   /** Asks at once those whose answer is missing, such as a member that has just started. */
   public void refresh() {
-    var unused = allRead(FormatVersions.DATA_DIR);
+    var _ = allRead(FormatVersions.DATA_DIR);
   }
 
   /** Whether all members read {@code version} of the data directory; never fails. */

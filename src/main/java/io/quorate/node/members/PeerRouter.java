@@ -277,6 +277,7 @@ final class PeerRouter implements RaftTransport, LinkListener {
   // ---- outbound
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   public void send(List<Message> messages) {
     List<Message> others = messages;
     for (Message message : messages) {

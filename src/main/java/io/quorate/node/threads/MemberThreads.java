@@ -42,7 +42,7 @@ public record MemberThreads(ActorSystem<?> system, Executor readerPool, Clock cl
       Runnable fail = () -> future.completeExceptionally(new TimeoutException());
       Cancellable timer =
           system().scheduler().scheduleOnce(timeout, fail, system().executionContext());
-      var unused = future.whenComplete((result, failure) -> timer.cancel());
+      var _ = future.whenComplete((result, failure) -> timer.cancel());
     }
     return future;
   }

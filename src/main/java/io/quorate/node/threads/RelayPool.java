@@ -52,6 +52,7 @@ import scala.concurrent.CanAwait;
  *
  * <p>All methods are thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
 public final class RelayPool extends AbstractExecutorService {
   /** The most workers: each has a bit in the set of sleeping workers. */
   public static final int WORKERS_MAX = 64;

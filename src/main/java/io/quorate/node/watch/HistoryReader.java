@@ -14,7 +14,7 @@ public interface HistoryReader {
    * Reads whole revisions from {@code read.fromRevision()} up to, but not including, {@code
    * read.toRevision()}. All of these are applied. Reading stops after the revision that exceeds the
    * byte limit. A read that begins below the compact revision returns {@link
-   * HistorySlice#compacted}. A read that fails is repeated later.
+   * HistorySlice.Compacted}. A read that fails is repeated later.
    */
   CompletionStage<HistorySlice> read(HistoryRead read);
 }

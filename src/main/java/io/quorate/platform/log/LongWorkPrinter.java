@@ -23,7 +23,7 @@ public final class LongWorkPrinter {
             lines.accept(task.toString());
           }
         };
-    var unused =
+    var _ =
         timer.scheduleWithFixedDelay(print, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
     return timer::shutdownNow;
   }

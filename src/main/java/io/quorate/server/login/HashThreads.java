@@ -44,7 +44,7 @@ final class HashThreads implements AutoCloseable {
       return refused();
     }
     CompletableFuture<T> result = new CompletableFuture<>();
-    var unused =
+    var _ =
         threads.schedule(
             () -> {
               leave(host);
@@ -61,7 +61,7 @@ final class HashThreads implements AutoCloseable {
 
   /** Runs {@code task}, which takes no time, after {@code delay}. */
   void runLater(Duration delay, Runnable task) {
-    var unused = threads.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = threads.schedule(task, delay.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** The failure of a task that would have to wait too long. */

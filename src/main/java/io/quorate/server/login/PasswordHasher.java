@@ -139,7 +139,7 @@ public final class PasswordHasher implements AutoCloseable {
     if (known != null) {
       return known;
     }
-    var unused =
+    var _ =
         threads
             .run(host, 0, () -> matches(password, hash))
             .whenComplete((isRight, failure) -> {

@@ -23,6 +23,7 @@ final class MergingKeyCursor implements KeyCursor {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   public boolean next() {
     if (!started) {
       started = true;

@@ -56,7 +56,7 @@ public final class NativeLibraries {
    * @param existing a folder where the caller may write
    */
   public static void loadAhead(Path existing) {
-    var unused = CompletableFuture.runAsync(() -> load(existing));
+    var _ = CompletableFuture.runAsync(() -> load(existing));
   }
 
   /**

@@ -194,7 +194,7 @@ public final class RowSorter implements Closeable {
     /** By key; of equal ones, the row of the newest run comes first. */
     static final Comparator<RunCursor> ORDER =
         Comparator.<RunCursor, ByteBuffer>comparing(cursor -> cursor.key, UNSIGNED)
-            .thenComparing(cursor -> -cursor.number);
+            .thenComparingInt(cursor -> -cursor.number);
 
     private final FileChannel file;
     private final int number;

@@ -30,8 +30,8 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
   /** The order in which parts were made. */
   static final Comparator<BackupPart> IN_ORDER =
       Comparator.comparing(BackupPart::baseTime)
-          .thenComparing(BackupPart::after)
-          .thenComparing(BackupPart::revision)
+          .thenComparingLong(BackupPart::after)
+          .thenComparingLong(BackupPart::revision)
           .thenComparing(BackupPart::time);
 
   private static final DateTimeFormatter TIME =

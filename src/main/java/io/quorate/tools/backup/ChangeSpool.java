@@ -96,7 +96,7 @@ public final class ChangeSpool implements AutoCloseable {
     }
     try (Cursor<WatchSignal> signals =
         Cursor.of(client.monitoredWatch(all.at(revision + 1), monitor()))) {
-      var unused = stopped.thenRun(signals::close);
+      var _ = stopped.thenRun(signals::close);
       for (WatchSignal signal : signals) {
         List<Change> changes = signal.changes();
         for (int begin = 0, i = 1; i <= changes.size(); i++) {

@@ -74,7 +74,7 @@ final class ClosedLoop implements Load {
         return;
       }
       sentAt = System.nanoTime();
-      var unused = sender.get().whenComplete(this);
+      var _ = sender.get().whenComplete(this);
     }
 
     @Override

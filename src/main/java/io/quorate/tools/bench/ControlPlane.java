@@ -170,7 +170,7 @@ final class ControlPlane implements AutoCloseable {
           send(turn, dueNanos, call);
           schedule(turn + 1, dueNanos + period.toNanos(), period, call);
         };
-    var unused = timer.schedule(task, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(task, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   private void send(int turn, long dueNanos, Call call) {
@@ -178,7 +178,7 @@ final class ControlPlane implements AutoCloseable {
       failure.complete("more than " + IN_FLIGHT_MAX + " calls are unanswered");
       return;
     }
-    var unused =
+    var _ =
         call.send(turn, dueNanos)
             .whenComplete((answer, error) -> {
               room.release();
@@ -336,7 +336,7 @@ final class ControlPlane implements AutoCloseable {
     public void onEnd(GrpcStream<WatchRequest, WatchResponse> stream, Code code, String text) {
       String message = "a watch was cancelled: " + text;
       if (!timer.isShutdown() && isTolerated.test(new ClientException.Unavailable(message))) {
-        var unused = timer.schedule(this::open, REWATCH_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = timer.schedule(this::open, REWATCH_AFTER.toNanos(), TimeUnit.NANOSECONDS);
       } else {
         failure.complete(message);
       }

@@ -86,7 +86,7 @@ final class FanOut implements Load {
       PutRequest request =
           PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFrom(number)).build();
       sentAt.set(put, System.nanoTime());
-      var unused =
+      var _ =
           connections
               .of(put)
               .channel()

@@ -115,7 +115,7 @@ final class GreedyClient implements AutoCloseable {
   }
 
   private void repeat() {
-    var unused =
+    var _ =
         action
             .repeat(channel)
             .whenComplete((answer, failure) -> {

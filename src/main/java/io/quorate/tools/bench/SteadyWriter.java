@@ -61,7 +61,7 @@ final class SteadyWriter implements AutoCloseable {
         Thread.sleep(Math.max(0, TimeUnit.NANOSECONDS.toMillis(due - System.nanoTime())));
         room.acquire();
         long begin = Math.min(due, System.nanoTime());
-        var unused =
+        var _ =
             write
                 .apply(channel)
                 .whenComplete((answer, failure) -> {

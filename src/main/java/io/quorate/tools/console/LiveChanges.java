@@ -71,7 +71,7 @@ final class LiveChanges {
     Backlog backlog = new Backlog();
     BlockingQueue<Throwable> failure = new ArrayBlockingQueue<>(1);
     try (Client client = cluster.client(monitor.latest().up().map(Sample.Up::endpoint).toList())) {
-      var unused =
+      var _ =
           client.watch(
               Watch.of(keys).at(revision + 1),
               signal -> backlog.addAll(signal.changes()),

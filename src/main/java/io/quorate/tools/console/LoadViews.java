@@ -137,7 +137,7 @@ final class LoadViews {
     if (tops.isEmpty()) {
       throw mostSpecific(sample, failures);
     }
-    slow.sort(Comparator.comparing(call -> -call.getValue().getStartUnixMillis()));
+    slow.sort(Comparator.comparingLong(call -> -call.getValue().getStartUnixMillis()));
     return new Json()
         .integer(
             "windowMillis", tops.stream().mapToLong(TopResponse::getWindowMillis).max().orElse(0))

@@ -64,7 +64,7 @@ final class Sampler {
     }
     List<Member> members =
         known.getMembersList().stream()
-            .sorted(Comparator.comparing(Member::getName).thenComparing(Member::getID))
+            .sorted(Comparator.comparing(Member::getName).thenComparingLong(Member::getID))
             .toList();
     List<MemberSample> seen =
         problem

@@ -110,7 +110,7 @@ record Comparison(RemovalLog log, KeyState now) {
     }
     Function<DeletionId, Boolean> isFar = id -> id.last() <= undone.from || id.first() > undone.to;
     Comparator<DeletionId> order = Comparator.comparing(isFar).thenComparing(DeletionId::isRoutine);
-    deleted.sort(Comparator.comparing(it -> it.id(), order.thenComparing(DeletionId::first)));
+    deleted.sort(Comparator.comparing(it -> it.id(), order.thenComparingLong(DeletionId::first)));
     int managed = all - missing.size();
     Coverage lacking = log.coverage(undone.from() + 1, now.revision(), undone.from + 1).build();
     lacking = PastReads.narrow(lacking, Predicate.not(log::isRoutine));

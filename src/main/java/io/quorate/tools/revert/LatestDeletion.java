@@ -62,7 +62,7 @@ public record LatestDeletion(
     // A gap or an incomplete prefix may hide a later deletion. The first page names them all.
     KeyState then = cluster.at(selection.revision());
     try (Stream<KeyValue> all = then.read(range(scope), Range.Parts.KEYS)) {
-      var unused = all.findFirst();
+      var _ = all.findFirst();
     }
     List<String> omissions =
         selection.omissions(PastReads.narrow(then.coverage(), scope::overlaps));

@@ -292,7 +292,7 @@ final class ObjectsRevert implements Revert.Method {
             .map(ObjectKey::name)
             .collect(Collectors.toSet());
     Map<Stage, List<Item>> stages =
-        new TreeMap<>(Comparator.comparing(Stage::group).thenComparing(Stage::depth));
+        new TreeMap<>(Comparator.comparing(Stage::group).thenComparingInt(Stage::depth));
     for (Item item : objects.all().stream().filter(it -> keys.contains(it.key())).toList()) {
       Stage stage = objects.stage(item);
       if (stage.equals(new Stage(Group.ACCOUNTS, 0)) && !absent.contains(item.path().namespace())) {

@@ -199,7 +199,7 @@ final class Selector {
     containers.forEach((container, before) -> addContents(container, cluster.at(before)));
     List<Interval> ownersFirst = objects.intervals(Removal::directoryOf);
     ownersFirst.sort(
-        Comparator.comparing(
+        Comparator.comparingInt(
             it -> ObjectKey.rank(ObjectKey.of(root, it.key()).orElseThrow().resource())));
     parts.add(new Selection.Part(plain, plain.intervals(Removal::applicationOf), Optional.empty()));
     parts.add(new Selection.Part(objects, ownersFirst, Optional.of(root)));

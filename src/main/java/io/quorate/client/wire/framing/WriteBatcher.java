@@ -28,7 +28,7 @@ public final class WriteBatcher extends ChannelOutboundHandlerAdapter {
         || part.readableBytes() > BATCH_BYTES_MAX
         || !ctx.channel().isWritable()) {
       passOn(ctx);
-      var unused = ctx.write(message, promise);
+      var _ = ctx.write(message, promise);
       return;
     }
     Batch full =

@@ -91,7 +91,7 @@ final class BidiStreamCall extends StreamingCall {
               .thenCompose(request -> request.isPresent() ? answer(request.get()) : close(OK))
               .exceptionallyCompose(this::fail);
       if (!answered.isDone()) {
-        var unused = answered.thenRun(this::serve);
+        var _ = answered.thenRun(this::serve);
         return;
       }
     }

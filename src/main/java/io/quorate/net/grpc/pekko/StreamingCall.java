@@ -60,7 +60,7 @@ abstract sealed class StreamingCall implements Call, StreamHandler
 
   @Override
   public final void onDone(Runnable action) {
-    var unused = over.thenRunAsync(action, context.guard());
+    var _ = over.thenRunAsync(action, context.guard());
   }
 
   @Override

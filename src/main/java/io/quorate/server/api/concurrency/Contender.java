@@ -131,7 +131,7 @@ final class Contender {
 
   /** Completes when the contender at {@code place} is first. If it fails, the key is deleted. */
   CompletionStage<Place> awaitTurn(Place place) {
-    var unused =
+    var _ =
         turn.whenComplete((first, failure) -> {
           // A client that was sent away may have taken the same place at another member.
           if (failure != null && !client.wasDisconnected().getAsBoolean()) {

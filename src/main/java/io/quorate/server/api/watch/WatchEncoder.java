@@ -128,6 +128,7 @@ final class WatchEncoder {
     return header;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
   private List<FramedMessage> parts(Delivery.Events delivery, int headBytes) {
     EncodedList list = lastList;
     if (list == null

@@ -107,7 +107,7 @@ public final class AuditLog implements MetricsSource {
           "cannot open the audit log " + settings.file() + ": " + FileErrors.reason(e), e);
     }
     long millis = WRITE_INTERVAL.toMillis();
-    var unused =
+    var _ =
         writer.scheduleWithFixedDelay(
             () -> file.flush(false), millis, millis, TimeUnit.MILLISECONDS);
     return new AuditLog(settings, file, writer);

@@ -90,7 +90,7 @@ public final class LogQueue extends AsyncAppender {
     @Override
     protected void append(ILoggingEvent event) {
       // A stop interrupts this thread, which must not abort the last writes.
-      boolean unused = Thread.interrupted();
+      boolean _ = Thread.interrupted();
       output.doAppend(event);
       queuedChars.addAndGet(-chars(event));
       if (discarded.get() > 0 && getRemainingCapacity() > QUEUE_EVENTS_MAX / 2) {

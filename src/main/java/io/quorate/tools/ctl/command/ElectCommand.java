@@ -61,7 +61,7 @@ final class ElectCommand {
       Session session, Connection connection, Election election, String proposal) {
     CompletableFuture<Leadership> campaign =
         election.campaign(Bytes.wrap(RawText.bytes(proposal))).toCompletableFuture();
-    var unused =
+    var _ =
         Interruption.during(
             () -> {
               Leadership leadership = connection.await(campaign, Connection.FOREVER);
@@ -84,7 +84,7 @@ final class ElectCommand {
   }
 
   private static void observe(Session session, Connection connection, Election election) {
-    var unused =
+    var _ =
         Interruption.during(
             () -> {
               Connection.forEach(election.observe(), leader -> print(session, connection, leader));

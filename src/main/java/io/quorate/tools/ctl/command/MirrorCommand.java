@@ -91,7 +91,7 @@ final class MirrorCommand {
     Watch watch = revision > 1 ? all.at(revision) : all.withList();
     ScheduledExecutorService reports = Executors.newSingleThreadScheduledExecutor();
     try {
-      var unused =
+      var _ =
           reports.scheduleAtFixedRate(
               () -> session.out().line(Long.toString(mirror.copied.get())).flush(),
               REPORT_SECONDS,

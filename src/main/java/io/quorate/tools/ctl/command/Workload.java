@@ -100,7 +100,7 @@ final class Workload {
   private void put(ByteString key, ByteString value) {
     PutRequest request = PutRequest.newBuilder().setKey(key).setValue(value).build();
     long sentNanos = System.nanoTime();
-    var unused =
+    var _ =
         connection
             .channel()
             .call(RpcMethods.PUT, request, response -> response)

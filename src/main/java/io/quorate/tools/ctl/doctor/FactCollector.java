@@ -160,7 +160,7 @@ final class FactCollector implements AutoCloseable {
     var members = call(channel, RpcMethods.MEMBER_LIST, MemberListRequest.getDefaultInstance());
     CompletableFuture<Reading> first = reading(endpoint, channel, Optional.empty());
     // A mere learner and a member without a status have no list; the call would only be retried.
-    var unused =
+    var _ =
         first.thenAccept(reading -> {
           if (reading.status().value().isEmpty() || (reading.isLearner() && !reading.isReplica())) {
             members.complete(new Missing<>("it has no member list"));
@@ -322,7 +322,7 @@ final class FactCollector implements AutoCloseable {
   private <T> CompletableFuture<Observation<T>> answer(
       CompletableFuture<T> question, Function<Throwable, String> reason) {
     CompletableFuture<Observation<T>> answer = new CompletableFuture<>();
-    var unused =
+    var _ =
         question
             .orTimeout(timeout().toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete((value, thrown) -> {

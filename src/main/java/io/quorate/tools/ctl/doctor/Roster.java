@@ -55,7 +55,7 @@ record Roster(List<Up> up, List<Down> down, List<Probe> nonMembers) {
       (isOwn ? own : roster.nonMembers).add(probe);
     }
     list.getMembersList().stream()
-        .sorted(Comparator.comparing(Member::getName).thenComparing(Member::getID))
+        .sorted(Comparator.comparing(Member::getName).thenComparingLong(Member::getID))
         .forEach(member -> roster.add(member, own, facts.probes()));
     return roster;
   }

@@ -42,7 +42,8 @@ public record MemberPage(String text, long dateMillis) {
     if (member.isUnix()) {
       throw new IOException("it is a Unix socket");
     }
-    // Unlike java.net.http, this takes a host name with an underscore.
+    // Unlike URI and java.net.http, this takes a host name with an underscore.
+    @SuppressWarnings("deprecation")
     URL url = new URL(member.isTls() ? "https" : "http", member.host(), member.port(), path);
     HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
     connection.setConnectTimeout(WITHIN_MILLIS);
