@@ -4,7 +4,7 @@
 #   docker build -t quorate .
 #   docker build -t etcd --target etcd .
 
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 RUN apt-get update
 WORKDIR /quorate
 COPY . .

@@ -91,15 +91,23 @@ report_progress() {
   done
 }
 
+# Sets maven to the installed Maven if it is 3.10 or later, and otherwise to the wrapper.
+find_maven() {
+  maven=mvn
+  case $(JAVA_HOME=$jdk mvn -B -v 2> /dev/null < /dev/null) in
+    *'Apache Maven 3.'[1-9][0-9]* | *'Apache Maven '[4-9]*) ;;
+    *) maven=$home/mvnw ;;
+  esac
+}
+
 # Runs Maven with the arguments $@. It builds in a directory of its own, so that a failure leaves
 # target/dist as it was.
 run_maven() {
   [ -x "$jdk/bin/javac" ] || jdk=${JAVA_HOME:-}
-  maven=$(command -v mvn) || maven=$home/mvnw
+  find_maven
   part=$home/target/.build.$$ log=$home/target/build.log downloads=0
   : > "$log"
-  # The C2 compiler would take more time than it saves in so short a run. Maven downloads jars in
-  # parallel, and from version 3.9 on also POMs.
+  # The C2 compiler would take more time than it saves in so short a run.
   JAVA_HOME=$jdk MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" "$maven" -B \
     -Dmaven.artifact.threads=16 -Daether.dependencyCollector.impl=bf \
     -f "$home/pom.xml" -DskipTests "$@" -Dbuild.folder="$part" < /dev/null >> "$log" 2>&1 &
@@ -138,26 +146,19 @@ run_in_training() {
 
 # Writes the archive of the prepared command, which with the argument $1 only prints something.
 train() {
-  part=$dist/archive/.train.$$ usual=$flags write=-XX:ArchiveClassesAtExit
-  if [ "$archive_flag" = -XX:AOTCache ]; then
-    write=-XX:AOTCacheOutput
-    # Adapters and stubs are machine code for this CPU, and the archive may move to another. These
-    # flags are not in jvm.options, since users keep older copies, and a later JDK may drop them.
-    add_first -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
-      -XX:-AOTAdapterCaching -XX:-AOTStubCaching
-  else
-    # JDK 17 never compiles a method that was queued for compilation when the archive was written
-    # (JDK-8306460). These flags keep the queue empty.
-    add -Xbatch -XX:TieredStopAtLevel=1
-  fi
+  part=$dist/archive/.train.$$ usual=$flags
+  # Adapters and stubs are machine code for this CPU, and the archive may move to another. These
+  # flags are not in jvm.options, since users keep older copies, and a later JDK may drop them.
+  add_first -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
+    -XX:-AOTAdapterCaching -XX:-AOTStubCaching
   # Members often run as another user, who must be able to read the archive, but not to change it.
   umask 022
   mkdir -p "$part" 2> /dev/null || die "cannot write to $dist/archive"
   add "-Dquorate.train=$part" "-Dquorate.train.members=$members"
-  run_in_training "$write=$part/classes"
+  run_in_training "-XX:AOTCacheOutput=$part/classes"
   flags=$usual
   # A damaged archive can crash the JVM, so a new one is tested before it is installed.
-  [ -s "$part/classes" ] && run_in_training "$archive_flag=$part/classes" "$1" \
+  [ -s "$part/classes" ] && run_in_training "-XX:AOTCache=$part/classes" "$1" \
     && mv -f "$part/classes" "$archive"
   trained=$?
   clean_up

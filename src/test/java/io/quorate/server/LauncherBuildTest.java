@@ -24,21 +24,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How {@code bin/build.sh} compiles a checkout and trains the CDS archives. */
 @Tag("slow")
 class LauncherBuildTest extends LauncherTree {
-  /** Records the call, waits while the file hold exists, and creates a jar. */
-  private static final String FAKE_MAVEN =
+  private static final String VERSION =
       """
       #!/bin/sh
-      echo "$*" >> "$(dirname "$0")/calls"
-      echo '[INFO] Compiling 12 source files with javac'
-      while [ -e "$(dirname "$0")/hold" ]; do sleep 0.05; done
-      for arg in "$@"; do
-        case $arg in
-          -Dbuild.folder=*) folder=${arg#*=} ;;
-        esac
-      done
-      mkdir -p "$folder/dist"
-      echo jar > "$folder/dist/quorate.jar"
+      [ "$*" != '-B -v' ] || exec echo 'Apache Maven 3.10.0'
       """;
+
+  /** Records the call, waits while the file hold exists, and creates a jar. */
+  private static final String FAKE_MAVEN =
+      VERSION
+          + """
+          echo "$*" >> "$(dirname "$0")/calls"
+          echo '[INFO] Compiling 12 source files with javac'
+          while [ -e "$(dirname "$0")/hold" ]; do sleep 0.05; done
+          for arg in "$@"; do
+            case $arg in
+              -Dbuild.folder=*) folder=${arg#*=} ;;
+            esac
+          done
+          mkdir -p "$folder/dist"
+          echo jar > "$folder/dist/quorate.jar"
+          """;
 
   private Map<String, String> env;
 
@@ -46,7 +52,7 @@ class LauncherBuildTest extends LauncherTree {
   void makeCheckout() throws IOException {
     Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
     script(tools.resolve("mvn"), FAKE_MAVEN);
-    env = Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "21").toString());
+    env = Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "25").toString());
   }
 
   private List<String> files(String folder) throws IOException {
@@ -56,7 +62,7 @@ class LauncherBuildTest extends LauncherTree {
   private void awaitArchives() {
     await()
         .ignoreExceptions()
-        .until(() -> files("target/dist/archive").equals(List.of("21+1-G1GC.jsa", "21+1-ctl.jsa")));
+        .until(() -> files("target/dist/archive").equals(List.of("25+1-G1GC.aot", "25+1-ctl.aot")));
   }
 
   @Test
@@ -95,7 +101,7 @@ class LauncherBuildTest extends LauncherTree {
         .contains("-DskipTests -Ddist.only");
     awaitArchives();
     assertThat(files("target")).containsExactly("build.log", "dist");
-    assertThat(run(env, launcher.toString(), "serve").out()).contains("-XX:SharedArchiveFile=");
+    assertThat(run(env, launcher.toString(), "serve").out()).contains("-XX:AOTCache=");
   }
 
   private void awaitMessage(int process, String message) {
@@ -132,7 +138,7 @@ class LauncherBuildTest extends LauncherTree {
 
   @Test
   void failedInstallationOfTheClientSaysWhy() throws Exception {
-    script(tools.resolve("mvn"), "#!/bin/sh\nexit 1\n");
+    script(tools.resolve("mvn"), VERSION + "exit 1\n");
     Run failed = run(env, launcher.toString(), "install-client");
     assertThat(failed.exitCode()).isEqualTo(1);
     assertThat(failed.err()).endsWith("/target/build.log\n").doesNotContain("installed");
@@ -145,7 +151,7 @@ class LauncherBuildTest extends LauncherTree {
   @Test
   void failedBuildNamesItsLogAndKeepsTheJar() throws Exception {
     makeJar();
-    script(tools.resolve("mvn"), "#!/bin/sh\necho broken\nexit 1\n");
+    script(tools.resolve("mvn"), VERSION + "echo broken\nexit 1\n");
     Run run = run(env, launcher.toString(), "build");
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err())
@@ -175,12 +181,12 @@ class LauncherBuildTest extends LauncherTree {
     try {
       assertThat(run(env, launcher.toString(), "ctl", "get", "k").out())
           .endsWith("get\nk\n")
-          .doesNotContain("-XX:SharedArchiveFile=", "-Dquorate.train");
+          .doesNotContain("-XX:AOTCache=", "-Dquorate.train");
     } finally {
       Files.delete(hold);
     }
     awaitArchives();
-    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-XX:SharedArchiveFile=");
+    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-XX:AOTCache=");
   }
 
   @ParameterizedTest
@@ -188,27 +194,21 @@ class LauncherBuildTest extends LauncherTree {
   void archiveSettingInTheOptionsFileWins(String flag) throws Exception {
     makeJar();
     run(env, launcher.toString(), "archive");
-    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-ctl.jsa");
+    assertThat(run(env, launcher.toString(), "ctl").out()).contains("-ctl.aot");
     Files.writeString(home.resolve("conf/jvm.options"), "[ctl]\n" + flag);
     assertThat(run(env, launcher.toString(), "ctl").out())
         .contains(flag)
-        .doesNotContain("-ctl.jsa");
+        .doesNotContain("-ctl.aot");
   }
 
-  /** An AOT cache stores profiles, so its training needs the compilers as they are. */
   @ParameterizedTest
-  @CsvSource({"17, true", "25, false"})
-  void trainingOfADynamicArchiveQueuesNoCompilations(String version, boolean isBatch)
-      throws Exception {
-    makeJar();
-    Path java = jdk("training", version).resolve("bin/java");
-    Path seen = temp.resolve("seen");
-    script(java, Files.readString(java) + "echo \"$*\" >> '" + seen + "'\n");
-    run(Map.of("QUORATE_JAVA", java.toString()), launcher.toString(), "archive");
-    assertThat(Files.readAllLines(seen))
-        .filteredOn(line -> line.contains("-Dquorate.train="))
-        .hasSize(2)
-        .allMatch(line -> line.contains(" -Xbatch ") == isBatch);
+  @CsvSource({"3.8.7, true", "3.9.11, true", "3.10.3, false", "4.0.0, false"})
+  void usesTheWrapperIfMavenIsTooOld(String version, boolean usesWrapper) throws Exception {
+    script(tools.resolve("mvn"), FAKE_MAVEN.replace("3.10.0", version));
+    script(home.resolve("mvnw"), FAKE_MAVEN);
+    assertThat(run(env, launcher.toString(), "install-client").exitCode()).isZero();
+    assertThat((usesWrapper ? home : tools).resolve("calls")).exists();
+    assertThat((usesWrapper ? tools : home).resolve("calls")).doesNotExist();
   }
 
   @Test
@@ -239,7 +239,7 @@ class LauncherBuildTest extends LauncherTree {
     makeJar();
     Path java = temp.resolve("jdk/bin/java");
     String record = "{ env; echo \"$*\"; } >> '" + temp.resolve("seen") + "'\n";
-    String crash = "case $* in *SharedArchiveFile*) exit 134 ;; esac\n";
+    String crash = "case $* in *AOTCache=*) exit 134 ;; esac\n";
     script(java, Files.readString(java) + record + crash);
     Map<String, String> user =
         Map.of("QUORATE_JAVA", java.toString(), "ETCD_NAME", "a", "QUORATE_JAVA_OPTS", "-Down");

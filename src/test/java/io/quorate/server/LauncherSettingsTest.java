@@ -18,7 +18,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Map<String, String> env =
         Map.of(
-            "QUORATE_JAVA", jdk("jdk", "17").toString(),
+            "QUORATE_JAVA", jdk("jdk", "25").toString(),
             "QUORATE_HEAP", "1g",
             "QUORATE_GC", "SerialGC",
             "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
@@ -41,8 +41,8 @@ class LauncherSettingsTest extends LauncherTree {
         [serve ctl]
           # -Dcomment
         -Dboth=a b *
-        21:-Dsince=21
-        22:-Dsince=22
+        25:-Dsince=25
+        26:-Dsince=26
 
         [utl]
         -Dutl
@@ -50,17 +50,17 @@ class LauncherSettingsTest extends LauncherTree {
         -XX:+UseZGC
         -Xmx2g\
         """);
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "21").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
         .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
-        .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx2g", "-XX:+UseZGC", conf);
+        .containsExactly("-Dboth=a b *", "-Dsince=25", "-Xmx2g", "-XX:+UseZGC", conf);
     assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
     Map<String, String> overriding =
         Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "256m", "QUORATE_GC", "G1GC");
     assertThat(flags(overriding, "serve"))
         .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
-        .containsExactly("-Dboth=a b *", "-Dsince=21", "-Xmx256m", "-XX:+UseG1GC", conf);
+        .containsExactly("-Dboth=a b *", "-Dsince=25", "-Xmx256m", "-XX:+UseG1GC", conf);
   }
 
   @ParameterizedTest
@@ -68,7 +68,7 @@ class LauncherSettingsTest extends LauncherTree {
   void aLargerMaximumDoesNotMakeG1GrowSooner(String heap, int ratio, int percent) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", heap);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", heap);
     assertThat(flags(env, "serve"))
         .filteredOn(flag -> !flag.startsWith("-XX:CompileCommand="))
         .startsWith(
@@ -88,7 +88,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Path conf = temp.resolve("other conf");
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_CONF", conf.toString());
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_CONF", conf.toString());
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(
             new Run(1, "", "quorate: the configuration directory " + conf + " is missing\n"));
@@ -104,7 +104,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Path file = home.toRealPath().resolve("conf/jvm.options");
     Files.writeString(file, section + "\n" + line + "\n");
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     String why = "\" is not a flag in a section such as [serve]\n";
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(new Run(1, "", "quorate: " + file + ": \"" + line + why));
@@ -122,7 +122,7 @@ class LauncherSettingsTest extends LauncherTree {
   @Test
   void initialHeapIsAtMostTheMaximumHeap() throws Exception {
     makeJar();
-    String java = jdk("jdk", "17").toString();
+    String java = jdk("jdk", "25").toString();
     String initial = "-XX:InitialHeapSize=64m";
     Map<String, String> starts =
         Map.of(
@@ -149,7 +149,7 @@ class LauncherSettingsTest extends LauncherTree {
   @CsvSource({"LANG, C", "LC_ALL, POSIX", "LC_CTYPE, de_DE.ISO-8859-1"})
   void javaRunsInALocaleOfUtf8(String variable, String locale) throws Exception {
     makeJar();
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), variable, locale);
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), variable, locale);
     for (String verb : List.of("serve", "ctl", "utl")) {
       assertThat(run(env, launcher.toString(), verb).out().lines()).contains("LC_ALL=C.UTF-8");
     }
@@ -162,7 +162,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Files.writeString(launcher, Files.readString(launcher).replace("/usr/lib/locale", "locales"));
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "LANG", "xx_XX.UTF-8");
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "LANG", "xx_XX.UTF-8");
     assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=");
     Files.createDirectories(temp.resolve("locales/C.utf8"));
     assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=C.UTF-8");
@@ -173,7 +173,7 @@ class LauncherSettingsTest extends LauncherTree {
   void heapTakesTheUnitsOfKubernetes(String given, String flag) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", given);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", given);
     for (String verb : List.of("serve", "ctl", "utl")) {
       assertThat(run(env, launcher.toString(), verb).out().lines()).contains("-Xmx" + flag);
     }
@@ -184,7 +184,7 @@ class LauncherSettingsTest extends LauncherTree {
   void wrongHeapIsOneLineThatNamesTheVariable(String given) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_HEAP", given);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", given);
     String why = ", but must be a whole number with a unit, such as 512m or 2Gi\n";
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(new Run(1, "", "quorate: QUORATE_HEAP is " + given + why));
@@ -273,7 +273,7 @@ class LauncherSettingsTest extends LauncherTree {
   @ValueSource(strings = {"chaos", "bench"})
   void toolsThatStartMembersGetThePathOfTheLauncher(String verb) throws Exception {
     makeJar();
-    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "17").toString()), verb))
+    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), verb))
         .contains("-Dquorate.launcher=" + launcher.toRealPath());
   }
 
@@ -294,7 +294,7 @@ class LauncherSettingsTest extends LauncherTree {
   private List<String> flagsWith(String... options) throws Exception {
     makeJar();
     Files.writeString(home.resolve("conf/jvm.options"), "[serve]\n" + String.join("\n", options));
-    return flags(Map.of("QUORATE_JAVA", jdk("jdk", "17").toString()), "serve");
+    return flags(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), "serve");
   }
 
   @ParameterizedTest
@@ -351,7 +351,7 @@ class LauncherSettingsTest extends LauncherTree {
     for (Map.Entry<String, String> file : files.entrySet()) {
       script(temp.resolve("cgroup").resolve(file.getKey()), file.getValue());
     }
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     return run(env, launcher.toString(), "serve").out().lines().toList();
   }
 
@@ -370,7 +370,7 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of(
             "QUORATE_JAVA",
-            jdk("jdk", "17").toString(),
+            jdk("jdk", "25").toString(),
             "QUORATE_HEAP",
             heap,
             "JAVA_TOOL_OPTIONS",

@@ -3,9 +3,11 @@ package io.quorate.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.Folders;
 import io.quorate.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +36,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void execsTheServerUnderItsOwnPid() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk 21", "21.0.1");
+    Path jdk = jdk("jdk 25", "25.0.1");
     Process process =
         start(
             Map.of("QUORATE_JAVA", jdk.toString()),
@@ -49,7 +51,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void linkCalledEtcdServes() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "17");
+    Path jdk = jdk("jdk", "25");
     Path link = Files.createSymbolicLink(tools.resolve("hop"), launcher);
     Files.createSymbolicLink(tools.resolve("etcd"), link.getFileName());
     Map<String, String> env =
@@ -65,7 +67,7 @@ class LauncherTest extends LauncherTree {
   void linkCalledEtcdctlRunsCtl() throws Exception {
     makeJar();
     Path etcdctl = Files.createSymbolicLink(tools.resolve("etcdctl"), launcher);
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     String dist = home.toRealPath() + "/target/dist/";
     String own = "-cp\n" + dist + "quorate.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
@@ -84,7 +86,7 @@ class LauncherTest extends LauncherTree {
     makeJar();
     Path etcdutl = Files.createSymbolicLink(tools.resolve("etcdutl"), launcher);
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "17").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
+        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
     assertThat(run(env, etcdutl.toString(), "--data-dir", "a b", "snapshot").out())
         .contains("\n-Da=b\n-Dc=d\n-cp\n")
         .endsWith("io.quorate.tools.utl.UtlMain\n--data-dir\na b\nsnapshot\n");
@@ -103,7 +105,7 @@ class LauncherTest extends LauncherTree {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a /bin/sh that keeps its name")
   void processOfALinkToItIsCalledEtcd() throws Exception {
     makeJar();
-    Path java = jdk("jdk", "17").resolve("bin/java");
+    Path java = jdk("jdk", "25").resolve("bin/java");
     Files.delete(java);
     // A shell that complains about the flags of Java begins with its own name.
     Files.createSymbolicLink(java, Path.of("/bin/sh"));
@@ -123,7 +125,6 @@ class LauncherTest extends LauncherTree {
     String path = old + "/bin:" + newer + "/bin:" + temp.resolve("links") + ":" + PATH;
     Run run = run(Map.of("PATH", path), launcher.toString(), "serve");
     assertThat(run.err()).isEmpty();
-    assertThat(run.out()).contains("--sun-misc-unsafe-memory-access=allow");
     makeArchiveNameVisible(path, "99.1.0+1-G1GC.aot");
   }
 
@@ -144,27 +145,24 @@ class LauncherTest extends LauncherTree {
   @Test
   void prefersJavaHomeUnlessItIsTooOld() throws Exception {
     makeJar();
-    Path home17 = jdk("home17", "17.0.9");
-    Path home8 = jdk("home8", "1.8.0");
-    Path jdk99 = jdk("jdk99", "99");
-    String path = jdk99 + "/bin:" + PATH;
-    assertThat(
-            run(Map.of("PATH", path, "JAVA_HOME", home17.toString()), launcher.toString(), "serve")
-                .out())
-        .doesNotContain("--sun-misc-unsafe-memory-access=allow");
-    assertThat(
-            run(Map.of("PATH", path, "JAVA_HOME", home8.toString()), launcher.toString(), "serve")
-                .out())
-        .contains("--sun-misc-unsafe-memory-access=allow");
+    String path = jdk("jdk99", "99") + "/bin:" + PATH;
+    for (String version : List.of("25.0.1", "24.0.2")) {
+      String javaHome = jdk("home" + version, version).toString();
+      run(Map.of("PATH", path, "JAVA_HOME", javaHome), launcher.toString(), "archive");
+    }
+    assertThat(Folders.names(home.resolve("target/dist/archive")))
+        .containsExactly("25.0.1+1-G1GC.aot", "25.0.1+1-ctl.aot", "99+1-G1GC.aot", "99+1-ctl.aot");
   }
 
   @Test
   void refusesAGivenJavaThatIsTooOldOrMissing() throws Exception {
     makeJar();
-    Path home8 = jdk("home8", "11.0.2");
-    Run tooOld = run(Map.of("QUORATE_JAVA", home8.toString()), launcher.toString(), "serve");
+    Path old = jdk("old", "24.0.2");
+    Run tooOld = run(Map.of("QUORATE_JAVA", old.toString()), launcher.toString(), "serve");
     assertThat(tooOld.exitCode()).isEqualTo(1);
-    assertThat(tooOld.err()).isEqualTo("quorate: QUORATE_JAVA is Java 11, at least 17 is needed\n");
+    assertThat(tooOld.err())
+        .isEqualTo(
+            "quorate: QUORATE_JAVA is Java 24; install Java 25 or newer, and set it to that\n");
     Run missing = run(Map.of("QUORATE_JAVA", "/nowhere"), launcher.toString(), "serve");
     assertThat(missing.err())
         .isEqualTo("quorate: QUORATE_JAVA is /nowhere, where there is no java\n");
@@ -185,15 +183,15 @@ class LauncherTest extends LauncherTree {
     Run none = run(Map.of("PATH", bare.toString()), launcher.toString(), "serve");
     assertThat(none.exitCode()).isEqualTo(1);
     assertThat(none.err())
-        .isEqualTo("quorate: no Java found; install Java 17 or newer, or set JAVA_HOME\n");
+        .isEqualTo("quorate: no Java found; install Java 25 or newer, or set JAVA_HOME\n");
     String path = jdk("jdk8", "1.8.0_402") + "/bin:" + bare;
     assertThat(run(Map.of("PATH", path), launcher.toString(), "serve").err())
         .isEqualTo(
             "quorate: the newest Java found is 8 in "
                 + temp.resolve("jdk8").toRealPath()
-                + ", but at least 17 is needed\n");
+                + "; install Java 25 or newer\n");
     Path wrapper = temp.resolve("wrappers/java");
-    script(wrapper, "#!/bin/sh\necho '    java.home = " + jdk("jdk 21", "21.0.1") + "' >&2\n");
+    script(wrapper, "#!/bin/sh\necho '    java.home = " + jdk("jdk 25", "25.0.1") + "' >&2\n");
     Run wrapped =
         run(Map.of("PATH", wrapper.getParent() + ":" + path), launcher.toString(), "serve");
     assertThat(wrapped.err()).isEmpty();
@@ -203,7 +201,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void runsFromAnUnpackedArchive() throws Exception {
     Files.writeString(home.resolve("quorate.jar"), "jar");
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     assertThat(run(env, launcher.toString(), "serve").out())
         .contains("\nCLASSPATH=" + home.toRealPath() + "/quorate.jar\n");
   }
@@ -226,7 +224,7 @@ class LauncherTest extends LauncherTree {
     for (String jar : jars.split(" ")) {
       classPath.append(':').append(dist.resolve("lib/" + jar + ".jar"));
     }
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "17").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
     Run run = run(env, launcher.toString(), command, "a b", "", "*");
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
@@ -251,10 +249,25 @@ class LauncherTest extends LauncherTree {
     assertThat(run.err()).startsWith("Error: Could not find or load main class io.quorate.");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"serve", "ctl", "utl", "console", "chaos", "bench"})
+  void realJavaTakesTheOptionsFileOfAnEarlierRelease(String command) throws Exception {
+    Files.copy(
+        Path.of("src/test/resources/released/jvm-0.6.0.options"),
+        home.resolve("conf/jvm.options"),
+        StandardCopyOption.REPLACE_EXISTING);
+    realJavaTakesTheFlags(command);
+    assertThat(
+            run(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), launcher.toString(), command)
+                .out()
+                .lines())
+        .contains("--enable-native-access=ALL-UNNAMED");
+  }
+
   @Test
   void namesTheSettingThatForbidsExecutableMemory() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "17");
+    Path jdk = jdk("jdk", "25");
     String refusal =
         "Failed to mark memory page as executable - check if grsecurity/PaX is enabled";
     script(jdk.resolve("bin/java"), "#!/bin/sh\necho '" + refusal + "'; exit 1");

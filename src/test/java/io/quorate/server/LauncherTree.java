@@ -34,7 +34,7 @@ abstract class LauncherTree {
       for arg in "$@"; do
         echo "$arg"
         case $arg in
-          -XX:ArchiveClassesAtExit=* | -XX:AOTCacheOutput=*) echo classes > "${arg#*=}" ;;
+          -XX:AOTCacheOutput=*) echo classes > "${arg#*=}" ;;
         esac
       done
       """;
