@@ -6,15 +6,24 @@ helm_package=kubernetes-helm=4.2.0
 
 has() { command -v "$@" > /dev/null; }
 
-jdk() { # the folder of a JDK of major version $1, or nothing
-  local home variable=JAVA_HOME_$1_X64
-  for home in "${JAVA_HOME:-}" "${!variable:-}" /usr/lib/jvm/* /opt/java/* /usr/java/* \
-    /usr/local/openjdk-*; do
-    if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[.\"]" "$home/release"; then
-      echo "$home"
+# Sets JAVA_HOME to a JDK 25, and puts it first on the PATH.
+need_jdk() {
+  local home
+  for home in "${JAVA_HOME:-}" /usr/lib/jvm/* /opt/java/* /usr/java/* /usr/local/openjdk-*; do
+    if [ -x "$home/bin/javac" ] && grep -qs '^JAVA_VERSION="25[."]' "$home/release"; then
+      export JAVA_HOME=$home PATH=$home/bin:$PATH
       return
     fi
   done
+  die "needs JDK 25"
+}
+
+# Tests also call mvn, so the wrapper's comes first on the PATH if the installed one is too old.
+need_maven() {
+  local jdk=$JAVA_HOME home=$PWD maven
+  # shellcheck source=bin/build.sh
+  maven=$(. bin/build.sh && find_maven && echo "$maven")
+  [ "$maven" = mvn ] || PATH=$("$maven" -B -v | sed -n 's/^Maven home: //p')/bin:$PATH
 }
 
 install_with() { # installs $1 with $2..., in at most two attempts
@@ -57,7 +66,6 @@ need_older_etcd() {
 }
 
 # Builds the last release from the history, which a shallow clone or an exported tree lacks.
-# Up to 0.4.0, a build runs the protoc that it finds in the temporary directory, so it gets its own.
 need_release() {
   [ -z "${QUORATE_OLD:-}" ] || return 0
   [ "$(git rev-parse --is-shallow-repository 2> /dev/null)" = false ] \
@@ -67,8 +75,7 @@ need_release() {
   install_with last-release sh -ec "mkdir target/last-release
     git archive $commit | tar -x -C target/last-release
     cd target/last-release
-    mkdir tmp
-    MAVEN_OPTS='$MAVEN_OPTS -Djava.io.tmpdir=tmp' '$(command -v mvn || echo ./mvnw)' -B -ntp -DskipTests package"
+    mvn -B -ntp -DskipTests package"
   export QUORATE_OLD=$PWD/target/last-release/bin/quorate
 }
 
@@ -90,17 +97,22 @@ need_prometheus() {
   export QUORATE_PROMETHEUS=$PWD/target/prometheus/usr/bin/prometheus
 }
 
-need_wine() { has wine || { from_apt wine64 && from_apt wine; }; }
-
-need_jdk21() {
-  jdk21=$PWD/target/jdk21/lib/jvm
-  [ -d "$jdk21" ] || from_conda jdk21 openjdk=21
+# conda-forge has no Go 1.27 yet, but an older Go fetches it as a module.
+need_go() {
+  has go || from_conda go go-nocgo || return 1
+  [[ $(go env GOVERSION) > go1.27 ]] || export GOTOOLCHAIN=go1.27.3
 }
 
-# JDK 24 crashes in Wine 8.
-need_windows_jdk() {
-  windows_java=$PWD/target/windows-jdk/Library/lib/jvm/bin/java.exe
-  [ -f "$windows_java" ] || from_conda windows-jdk --platform win-64 --no-deps openjdk=17
+need_python() {
+  local version
+  read -r version < .python-version
+  python3 -c "import sys; sys.exit(sys.version_info < (${version/./, }))" 2> /dev/null \
+    || { from_conda python "python=$version" && PATH=$PWD/target/python/bin:$PATH; }
+}
+
+need_node() {
+  { has npm && node -e 'process.exit(+(parseInt(process.versions.node) < 26))'; } \
+    || { from_conda node nodejs=26 && PATH=$PWD/target/node/bin:$PATH; }
 }
 
 need_weed() { [ -n "${QUORATE_WEED:-}" ] || has weed || from_conda seaweedfs seaweedfs=4.18; }
@@ -108,11 +120,9 @@ need_actionlint() { has actionlint || from_conda actionlint actionlint shellchec
 need_shellcheck() { has shellcheck || from_conda shellcheck shellcheck; }
 need_helm() { has helm || from_conda helm "$helm_package"; }
 need_grype() { has grype || from_conda grype grype; }
-need_go() { has go || from_conda go go-nocgo=1.26; }
 need_root() { [ "$EUID" = 0 ] || die "needs root, since tests mount disks and create namespaces"; }
 need_ip() { has ip || from_apt iproute2; }
 need_locales() { [ -f /usr/share/i18n/locales/tr_TR ] || from_apt locales; }
-need_node() { { has node && has npm; } || from_conda node nodejs; }
 need_gradle() { has gradle || from_conda gradle gradle; }
 need_bindfs() { has bindfs || from_apt bindfs; }
 need_jq() { has jq || from_apt jq; }

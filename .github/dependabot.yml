@@ -8,24 +8,19 @@ updates:
       interval: weekly
     # A dependency joins the first group that matches. Other major updates come one by one.
     groups:
-      # Pekko refuses to start with modules of different versions, and Pekko gRPC decides which
-      # gRPC and protobuf work.
+      # Pekko refuses to start with modules of different versions.
       pekko:
         patterns:
           - "org.apache.pekko:*"
           - "org.scala-lang:*"
-          - "io.grpc:*"
-          - "com.google.protobuf:*"
       maven:
         patterns: ["*"]
         update-types: [minor, patch]
     ignore:
       # bin/set-version sets these.
       - dependency-name: "io.quorate:*"
-      # Pekko's artifacts are built for one minor version of each.
+      # Pekko's artifacts are built for one minor version of Scala.
       - dependency-name: "org.scala-lang:*"
-        update-types: [version-update:semver-major, version-update:semver-minor]
-      - dependency-name: "com.google.protobuf:*"
         update-types: [version-update:semver-major, version-update:semver-minor]
 
   - package-ecosystem: gomod

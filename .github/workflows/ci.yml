@@ -18,13 +18,9 @@ concurrency:
 
 jobs:
   verify:
-    name: mvn verify on JDK ${{ matrix.java }}
+    name: mvn verify
     runs-on: ubuntu-24.04
     timeout-minutes: 30
-    strategy:
-      fail-fast: false
-      matrix:
-        java: [17, 25]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -32,9 +28,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
-      - run: mvn -B -ntp verify
+      - run: ./mvnw -B -ntp verify
 
   gate:
     name: .ci/run
@@ -73,7 +69,6 @@ jobs:
           - tools
           - undo
           - unit
-          - windows
     steps:
       - uses: actions/checkout@v5
         with:
@@ -106,8 +101,7 @@ jobs:
         run: |
           apt-get update
           DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-            bzip2 ca-certificates curl git maven openjdk-17-jdk-headless openssl procps python3 \
-            sudo unzip xz-utils zstd
+            bzip2 ca-certificates curl git openssl procps sudo unzip xz-utils zstd
           git config --system safe.directory '*'
       - uses: actions/checkout@v5
         with:

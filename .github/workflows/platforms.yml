@@ -12,14 +12,13 @@ permissions:
 
 jobs:
   platforms:
-    name: ${{ matrix.os }} with JDK ${{ matrix.java }}
+    name: ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     strategy:
       fail-fast: false
       matrix:
         os: [macos-15, windows-2025, ubuntu-24.04-arm]
-        java: [17, 25]
     defaults:
       run:
         shell: bash
@@ -30,7 +29,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - name: The commands of the README
         if: runner.os != 'Windows'
@@ -42,6 +41,6 @@ jobs:
           bin/quorate ctl put greeting hello
           test "$(bin/quorate ctl get greeting --print-value-only)" = hello
           kill "$member"
-          mvn -B -ntp verify
+          ./mvnw -B -ntp verify
       - if: ${{ !cancelled() }}
         run: .ci/platform-check

@@ -62,7 +62,6 @@ jobs:
         with:
           init-shell: none
       - run: .ci/release/install
-      # As in the gate, JDK 17 compiles. JDK 25 links the Java of the image.
       - name: Build and check
         id: build
         env:
@@ -70,8 +69,8 @@ jobs:
         run: |
           QUORATE_REGISTRY=$(.ci/release/registry)
           echo "registry=$QUORATE_REGISTRY" >> "$GITHUB_OUTPUT"
-          export QUORATE_REGISTRY QUORATE_JDK=$JAVA_HOME
-          JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64 .ci/release/build "$TAG"
+          export QUORATE_REGISTRY
+          .ci/release/build "$TAG"
       - uses: actions/upload-artifact@v6
         with:
           name: ${{ github.event_name == 'push' && 'release' || 'rehearsal' }}

@@ -1,7 +1,7 @@
 // The programs of etcd that tests and benchmarks compare Quorate with; see ../with-etcd.
 module quorate.io/compat/etcd
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	go.etcd.io/etcd/etcdctl/v3

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-/** Serves a Maven repository to the user of {@code settings.xml}. Needs JDK 18 or later. */
+/** Serves a Maven repository to the user of {@code settings.xml}. */
 final class Mirror {
   public static void main(String[] args) throws IOException {
     System.setProperty("sun.net.httpserver.nodelay", "true");

@@ -17,6 +17,7 @@
 
   <properties>
     <quorate.version>0.7.0-SNAPSHOT</quorate.version>
+    <java.version>25</java.version>
   </properties>
 
   <dependencies>

@@ -1,5 +1,5 @@
 name: .ci/run
-description: Installs the JDKs, Go and micromamba, and runs .ci/run.
+description: Installs the JDK, Go and micromamba, and runs .ci/run.
 
 inputs:
   arguments:
@@ -9,13 +9,10 @@ inputs:
 runs:
   using: composite
   steps:
-    # Sets JAVA_HOME_17_X64 and JAVA_HOME_25_X64. The last version becomes JAVA_HOME.
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: |
-          25
-          17
+        java-version: 25
     - uses: actions/setup-go@v6
       with:
         go-version-file: compat/etcd/go.mod

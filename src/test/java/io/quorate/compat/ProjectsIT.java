@@ -38,7 +38,7 @@ class ProjectsIT {
   @ParameterizedTest
   @CsvSource({
     "jetcd, 0.7.7, 1",
-    "jetcd, 0.8.6, 1",
+    "jetcd, 0.8.7, 1",
     "spring, 3.5.7, 2",
     "spring, 4.2.1, 2",
     "pekko, 1.2.1, 1"
