@@ -1,8 +1,5 @@
 package io.quorate.net.discovery;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import io.quorate.base.LogSanitizer;
 import io.quorate.platform.threads.Failures;
@@ -17,6 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Lists the running pods of a service through the Kubernetes API, whether they are ready or not.
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class PodsApi {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final JsonMapper JSON = JsonMapper.shared();
 
   private final Config settings;
   private final KubernetesApi api;
@@ -38,7 +38,7 @@ final class PodsApi {
   List<ServiceTarget> targets(ServiceName service, int defaultPort) throws DiscoveryException {
     List<ServiceTarget> targets = new ArrayList<>();
     for (JsonNode pod : list(service.name())) {
-      String address = pod.at("/status/podIP").asText();
+      String address = pod.at("/status/podIP").asString("");
       if (!address.isEmpty() && isRunning(pod)) {
         service
             .port()
@@ -61,7 +61,7 @@ final class PodsApi {
       return JSON.readTree(response.body()).path("items");
     } catch (CompletionException e) {
       throw new DiscoveryException(String.valueOf(Failures.unwrap(e).getMessage()));
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw api.failed(LogSanitizer.sanitize(e.getOriginalMessage()));
     }
   }
@@ -69,7 +69,7 @@ final class PodsApi {
   private boolean isRunning(JsonNode pod) {
     String container = settings.getString("container-name");
     return !pod.path("metadata").hasNonNull("deletionTimestamp")
-        && pod.at("/status/phase").asText().equals("Running")
+        && pod.at("/status/phase").asString("").equals("Running")
         && (container.isEmpty()
             || named(pod.at("/status/containerStatuses"), container)
                 .anyMatch(status -> !status.path("state").has("waiting")));
@@ -79,11 +79,11 @@ final class PodsApi {
     return pod.at("/spec/containers")
         .valueStream()
         .flatMap(container -> named(container.path("ports"), name))
-        .map(port -> port.path("containerPort").asInt());
+        .map(port -> port.path("containerPort").asInt(0));
   }
 
   private static Stream<JsonNode> named(JsonNode array, String name) {
-    return array.valueStream().filter(element -> element.path("name").asText().equals(name));
+    return array.valueStream().filter(element -> element.path("name").asString("").equals(name));
   }
 
   /** The name that the cluster's DNS has for the pod with {@code address}. */
