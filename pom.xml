@@ -129,16 +129,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http_${scala.binary}</artifactId>
-        <version>${pekko.http.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.pekko</groupId>
-        <artifactId>pekko-http-core_${scala.binary}</artifactId>
-        <version>${pekko.http.version}</version>
-      </dependency>
-      <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
         <version>${netty.version}</version>
@@ -209,10 +199,12 @@
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http_${scala.binary}</artifactId>
+      <version>${pekko.http.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-http-core_${scala.binary}</artifactId>
+      <version>${pekko.http.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -396,6 +388,7 @@
 
   <build>
     <directory>${build.folder}</directory>
+    <finalName>quorate</finalName>
     <resources>
       <resource>
         <directory>src/main/resources</directory>
@@ -562,6 +555,8 @@
                     </linecontainsregexp>
                   </filterchain>
                 </copy>
+                <!-- For StableApi. -->
+                <copy file="${org.apache.pekko:pekko-discovery_2.13:jar}" tofile="${build.folder}/pekko-discovery.jar"/>
               </target>
             </configuration>
           </execution>
@@ -688,7 +683,6 @@
         <version>3.5.1</version>
         <configuration>
           <outputDirectory>${dist}</outputDirectory>
-          <finalName>quorate</finalName>
           <archive>
             <manifestEntries>
               <Main-Class>io.quorate.server.JarMain</Main-Class>
@@ -1195,6 +1189,8 @@
                         <exclude>com.google.errorprone:error_prone_annotations</exclude>
                         <exclude>com.google.protobuf:protobuf-java</exclude>
                         <exclude>com.typesafe:config</exclude>
+                        <exclude>org.apache.pekko:pekko-http_${scala.binary}</exclude>
+                        <exclude>org.apache.pekko:pekko-http-core_${scala.binary}</exclude>
                         <exclude>org.scala-lang:scala-library</exclude>
                         <exclude>org.slf4j:slf4j-api</exclude>
                       </excludes>
@@ -1446,9 +1442,7 @@
                   <goal>integration-test</goal>
                 </goals>
                 <configuration>
-                  <includes>
-                    <include>ServiceDiscoveryIT</include>
-                  </includes>
+                  <test>ServiceDiscoveryIT</test>
                   <classpathDependencyExcludes>org.apache.pekko:*</classpathDependencyExcludes>
                   <additionalClasspathDependencies>
                     <dependency>

@@ -54,8 +54,8 @@ class PublishedPomTest {
     assertThat(texts("/project/dependencies/dependency/artifactId"))
         .contains(
             "pekko-actor_${scala.binary}",
-            "pekko-pki_${scala.binary}",
-            "pekko-http-spray-json_${scala.binary}");
+            "pekko-http_${scala.binary}",
+            "pekko-http-core_${scala.binary}");
   }
 
   /** The client's POM is written by hand, so it could name a library that is never tested. */

@@ -1,5 +1,6 @@
 package io.quorate.arch;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -7,9 +8,12 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -52,13 +56,25 @@ final class StableApi {
           .filter(name -> name.endsWith(".class") && STABLE.matcher(name).matches())
           .forEach(name -> api.pending.add(name.replaceFirst("\\.class$", "")));
     }
-    while (!api.pending.isEmpty()) {
-      String name = api.pending.remove();
-      if (api.seen.add(name)) {
-        api.describe(Class.forName(name, false, StableApi.class.getClassLoader()));
+    try (URLClassLoader loader = loader()) {
+      while (!api.pending.isEmpty()) {
+        String name = api.pending.remove();
+        if (api.seen.add(name)) {
+          api.describe(Class.forName(name, false, loader));
+        }
       }
     }
     return api.lines;
+  }
+
+  /** The class path, and Pekko Discovery, with whose version the other tests could not run. */
+  private static URLClassLoader loader() throws IOException {
+    List<URL> urls =
+        new ArrayList<>(List.of(Path.of("target/pekko-discovery.jar").toUri().toURL()));
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private static boolean isPublic(Class<?> type) {

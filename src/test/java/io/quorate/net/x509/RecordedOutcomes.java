@@ -52,8 +52,7 @@ public final class RecordedOutcomes {
   /** Replaces the file; there is one list of outcomes for each {@link Judge}. */
   public static void record(List<List<String>> columns) throws IOException {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        "# What etcd 3.7 and its etcdctl, built by Go 1.27, decide about the chains of ChainTable.");
+    lines.add("# What etcd 3.7 and its etcdctl, built by Go 1.27, decide about ChainTable.");
     lines.add("# CertificateChainsTest records it with -Dcompat.record=true.");
     lines.add(LINE.formatted("# client", "peer", "etcdctl", "chain"));
     for (int row = 0; row < ChainTable.ROWS.size(); row++) {
