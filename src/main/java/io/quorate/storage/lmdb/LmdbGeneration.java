@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.lmdbjava.DbiFlags.MDB_CREATE;
 import static org.lmdbjava.EnvFlags.MDB_NOLOCK;
 import static org.lmdbjava.EnvFlags.MDB_NOMETASYNC;
@@ -20,9 +21,11 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
@@ -86,6 +89,7 @@ final class LmdbGeneration {
   private final Semaphore slots = new Semaphore(READERS_MAX);
   private final Semaphore snapshotSlots = new Semaphore(SNAPSHOTS_MAX);
   private final AtomicInteger references = new AtomicInteger(1); // the store itself holds one
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   // The deleted file, once another generation has replaced this one.
   private volatile @Nullable FileChannel replaced;
   private volatile boolean deletesOnClose;
@@ -109,6 +113,21 @@ final class LmdbGeneration {
   static LmdbGeneration openReadOnly(Path file, long mapBytes) {
     return new LmdbGeneration(
         file, mapBytes, MDB_NOTLS, MDB_NORDAHEAD, MDB_RDONLY_ENV, MDB_NOLOCK, MDB_NOSUBDIR);
+  }
+
+  /**
+   * Waits for the readers that keep an earlier environment in {@code dir} open. LMDB allows one in
+   * a process: a late close would free the reader slots of the next one. An environment that is
+   * still in use after {@code limit} therefore stays open for good.
+   */
+  static void awaitClosed(Path dir, Duration limit) {
+    for (LmdbGeneration earlier : OPEN) {
+      if (earlier.dir.equals(dir)
+          && !earlier.closed.copy().completeOnTimeout(false, limit.toNanos(), NANOSECONDS).join()
+          && !earlier.retain()) {
+        earlier.closed.join();
+      }
+    }
   }
 
   private LmdbGeneration(Path dir, long mapBytes, EnvFlags... flags) {
@@ -321,8 +340,12 @@ final class LmdbGeneration {
       for (LmdbView view = idle.poll(); view != null; view = idle.poll()) {
         view.dispose();
       }
-      OPEN.remove(this);
-      closeEnv();
+      try {
+        closeEnv();
+      } finally {
+        OPEN.remove(this);
+        closed.complete(true);
+      }
       FileChannel file = replaced;
       if (file != null) {
         FileSpace.free(file);

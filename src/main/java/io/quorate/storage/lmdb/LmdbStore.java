@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +37,9 @@ import org.lmdbjava.Stat;
  * nor MDB_WRITEMAP is used).
  */
 public final class LmdbStore implements AutoCloseable {
+  /** How long an open waits for a reader of a store that this process has closed. */
+  private static final Duration LAST_READER_WAIT_MAX = Duration.ofSeconds(5);
+
   private final Path dir;
   private final long mapBytes;
   private volatile LmdbGeneration current;
@@ -62,7 +66,9 @@ public final class LmdbStore implements AutoCloseable {
   public LmdbStore(Path dir, long mapBytes) throws IOException {
     this.dir = dir;
     this.mapBytes = mapBytes;
-    this.current = new LmdbGeneration(GenerationDirs.openCurrent(dir), mapBytes);
+    Path generation = GenerationDirs.openCurrent(dir);
+    LmdbGeneration.awaitClosed(generation, LAST_READER_WAIT_MAX);
+    this.current = new LmdbGeneration(generation, mapBytes);
     try {
       try (DiskView view = openView()) {
         readMeta(view);

@@ -23,10 +23,12 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +47,46 @@ class LmdbStoreTest {
       assertThat(DiskRows.of(view)).isEmpty();
       assertThat(view.newest(Bytes.utf8("a"))).isNull();
       assertThat(view.at(new Revision(2, 0))).isNull();
+    }
+  }
+
+  /** An embedded member restarts in the same process, in which a read may still be running. */
+  @Test
+  void opensAgainOnlyAfterTheLastReaderHasFinished() throws Exception {
+    DiskView late;
+    try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
+      late = store.openView();
+    }
+    var opened = new FutureTask<>(() -> new LmdbStore(dir, LmdbDisk.MAP_BYTES));
+    Thread opener = Thread.ofPlatform().start(opened);
+    await().until(() -> opened.isDone() || opener.getState() == Thread.State.WAITING);
+    late.close();
+    try (LmdbStore store = opened.get();
+        DiskView view = store.openView()) {
+      assertThat(DiskRows.of(view)).isEmpty();
+    }
+  }
+
+  @Test
+  void readerThatOutlastsTheWaitDoesNotBreakTheNextStore() throws IOException {
+    DiskView late;
+    Path generation;
+    try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
+      late = store.openView();
+      generation = store.generation().dir();
+    }
+    LmdbGeneration.awaitClosed(generation, Duration.ZERO);
+    LmdbGeneration next = new LmdbGeneration(generation, LmdbDisk.MAP_BYTES);
+    try {
+      next.retain();
+      next.view().close();
+      late.close();
+      next.retain();
+      try (DiskView view = next.view()) {
+        assertThat(DiskRows.of(view)).isEmpty();
+      }
+    } finally {
+      next.release();
     }
   }
 
