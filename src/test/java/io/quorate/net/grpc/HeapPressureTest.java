@@ -137,8 +137,10 @@ class HeapPressureTest {
         client.next().headers(false, "/t.T/Pause").data(false, RawHttp2.grpc(0));
         client.data(false, full).data(false, full).data(false, full);
       }
-      assertThat(client.response().get("grpc-message"))
-          .isEqualTo(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
+      // Even the last stream may find room, since the codec's buffer shrinks and grows with the
+      // reads. The connection handles its frames in order, so this response follows all refusals.
+      client.next().headers(false, "/t.T/Echo").data(true, RawHttp2.grpc(0)).response();
+      assertThat(client.count(EtcdError.REQUEST_TOO_MANY_REQUESTS.text())).isGreaterThan(500);
       assertThat(account.bytes(HeapUse.BUFFERS)).isBetween(8L * MIB, 20L * MIB);
       assertANewClientIsServed();
     }

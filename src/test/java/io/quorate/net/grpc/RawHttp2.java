@@ -230,6 +230,11 @@ public final class RawHttp2 implements AutoCloseable {
     return response;
   }
 
+  /** How many of the responses that were read so far have the gRPC message {@code text}. */
+  long count(String text) {
+    return responses.values().stream().filter(each -> each.get("grpc-message").equals(text)).count();
+  }
+
   /** Reads until the stream ends; returns its gRPC status. */
   public String status() throws IOException, Http2Exception {
     return response().get("grpc-status");
