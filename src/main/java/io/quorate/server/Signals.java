@@ -53,7 +53,7 @@ public final class Signals {
         on(signal.name(), () -> signals.received.complete(signal));
       }
       // Linking the C library would delay the start.
-      var unused = CompletableFuture.runAsync(signals::installReserved);
+      var _ = CompletableFuture.runAsync(signals::installReserved);
     } catch (ReflectiveOperationException | RuntimeException e) {
       // With -Xrs, or on another JVM, a signal ends the process at once.
     }

@@ -47,8 +47,7 @@ class HandshakeSignaturesTest {
   /** Once this fails, the constraints are needless. */
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the JDK has no SHA-224 in TLS there")
-  void jdkAloneAcceptsAWeakHash() throws Exception {
-    assertThat(acceptedBy(tls.context(HOST).createSSLEngine(HOST, 1)))
-        .anyMatch(name -> name.matches(WEAK));
+  void jdkAloneAcceptsSha224() throws Exception {
+    assertThat(acceptedBy(tls.context(HOST).createSSLEngine(HOST, 1))).contains("SHA224withECDSA");
   }
 }
