@@ -10,8 +10,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- With fewer processors, JDK 17 starts threads instead of using the common pool. -->
-    <argLine>-XX:ActiveProcessorCount=4 -XX:TieredStopAtLevel=1</argLine>
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
   </properties>
 
   <build>

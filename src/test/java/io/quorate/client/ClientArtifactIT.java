@@ -328,8 +328,8 @@ class ClientArtifactIT {
 
   private static boolean isOptional(String user, String used) {
     if (user.startsWith(SHADED + "io.netty.")) {
-      // Netty has optional libraries of its own, one of which has its prefix.
-      return !used.startsWith("io.quorate.") || used.contains(".tcnative.");
+      // Netty has optional libraries of its own, two of which have its prefix.
+      return !used.startsWith("io.quorate.") || used.matches(".*\\.(tcnative|pkitesting)\\..*");
     }
     String integration = user.replaceFirst("io\\.quorate\\.client\\.(\\w+)\\..*", "$1");
     return used.matches("(org.jspecify|com.google.errorprone).annotations\\..*")
