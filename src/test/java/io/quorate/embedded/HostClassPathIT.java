@@ -75,7 +75,7 @@ class HostClassPathIT {
   void runsWithTheOlderPekkoHttpOfTheProgram() throws Exception {
     String classPath =
         resolve(
-            List.of(PEKKO + "pekko-bom_2.13:" + OLDER),
+            List.of(PEKKO + "pekko-bom_2.13:" + OLDER, "com.google.protobuf:protobuf-bom:4.37.1"),
             PEKKO + "pekko-grpc-runtime_2.13:1.1.1",
             QUORATE);
     assertThat(classPath).contains("pekko-http_2.13-1.1.0");
