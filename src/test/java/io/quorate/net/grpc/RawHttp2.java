@@ -232,7 +232,7 @@ public final class RawHttp2 implements AutoCloseable {
 
   /** How many of the responses that were read so far have the gRPC message {@code text}. */
   long count(String text) {
-    return responses.values().stream().filter(each -> each.get("grpc-message").equals(text)).count();
+    return responses.values().stream().filter(it -> it.get("grpc-message").equals(text)).count();
   }
 
   /** Reads until the stream ends; returns its gRPC status. */
