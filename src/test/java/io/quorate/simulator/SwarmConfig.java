@@ -188,7 +188,7 @@ public final class SwarmConfig {
             ? new RaftConfig.Limits(appendBytesMax, inflightMax, 8_000, 100_000, 20_000, 1_000)
             : RaftConfig.Limits.DEFAULT,
         writes,
-        new WatchLimits(3_000, 1_000, 1_500, writes.eventBytes(), 3, 50),
+        new WatchLimits(3_000, 1_500, writes.eventBytes(), 3, 50),
         memtableBytes,
         3L * memtableBytes,
         /* logTailBytes= */ 4_000,

@@ -2,7 +2,9 @@ package io.quorate.core.watch;
 
 import io.quorate.core.mvcc.Event;
 import io.quorate.core.mvcc.KeyRange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -100,22 +102,42 @@ final class CatchUp {
     if (served.isEmpty()) {
       return false;
     }
-    WatcherIndex index = new WatcherIndex();
+    WatcherIndex behind = new WatcherIndex();
+    Deque<Watcher> keepingUp = new ArrayDeque<>();
     for (Watcher watcher : served) {
-      index.add(watcher);
+      if (watcher.keepsUp) {
+        keepingUp.add(watcher);
+      } else {
+        behind.add(watcher);
+      }
     }
-    for (RangeWatchers group : index.match(changes)) {
+    serveEachRevision(keepingUp, changes);
+    for (RangeWatchers group : behind.match(changes)) {
       for (EquivalentWatchers equivalents : group.equivalents()) {
         serve(equivalents, group.matched(equivalents.flags), end);
       }
     }
     for (Watcher watcher : served) {
-      watcher.equivalents = null;
+      watcher.leaveIndex();
       if (watcher.state == Watcher.SyncState.UNSYNCED) {
         moveOn(watcher, end, revision);
       }
     }
     return true;
+  }
+
+  /** Sends to {@code watchers}, which are ordered by next revision, what synced ones would get. */
+  private void serveEachRevision(Deque<Watcher> watchers, List<RevisionEvents> changes) {
+    WatcherIndex index = new WatcherIndex();
+    for (RevisionEvents change : changes) {
+      while (!watchers.isEmpty() && watchers.getFirst().nextRevision <= change.revision()) {
+        index.add(watchers.removeFirst());
+      }
+      for (Watcher missed : sender.send(index, change)) {
+        index.remove(missed);
+        states.move(missed, Watcher.SyncState.VICTIM, change.revision());
+      }
+    }
   }
 
   private void serve(EquivalentWatchers equivalents, List<Event> matched, long end) {

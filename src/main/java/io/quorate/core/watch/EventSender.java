@@ -1,6 +1,7 @@
 package io.quorate.core.watch;
 
 import io.quorate.core.mvcc.Event;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -22,6 +23,35 @@ final class EventSender {
   /** The number of events sent, counted once for each watch. */
   long events() {
     return events;
+  }
+
+  /**
+   * Sends one revision to the watches in {@code index}. Returns those that have missed it, because
+   * their stream is full.
+   */
+  List<Watcher> send(WatcherIndex index, RevisionEvents change) {
+    if (index.isEmpty()) {
+      return List.of();
+    }
+    List<Watcher> missed = new ArrayList<>();
+    for (RangeWatchers group : index.match(List.of(change))) {
+      for (EquivalentWatchers equivalents : group.equivalents()) {
+        List<Event> matched = group.matched(equivalents.flags);
+        if (matched.isEmpty()) {
+          continue;
+        }
+        long[] ids = equivalents.ids();
+        int sent = send(equivalents, ids, matched, change.revision());
+        if (sent > 0) {
+          equivalents.eventsAt = deliveries;
+        }
+        if (sent < ids.length) {
+          missed.addAll(List.copyOf(equivalents.watchers()).subList(sent, ids.length));
+        }
+      }
+      group.clearMatched();
+    }
+    return missed;
   }
 
   /**

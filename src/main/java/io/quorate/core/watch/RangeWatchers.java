@@ -54,7 +54,7 @@ final class RangeWatchers {
     if (watchers.watchers().isEmpty()) {
       equivalents = SmallMaps.without(equivalents, new Key(watchers.stream, watchers.flags));
     }
-    watcher.equivalents = null;
+    watcher.leaveIndex();
   }
 
   /** Adds an event that matches the range; returns whether it is the first one of the batch. */

@@ -4,7 +4,6 @@ import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.Event;
 import io.quorate.core.mvcc.KeyRange;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * All watches of one store. Each watch gets exactly the events of its range and filters from its
  * start revision on: in order, once, and those of one revision together. This ends only when the
  * watch is cancelled, of which its stream is notified.
+ *
+ * <p>As in etcd, a watch that keeps up gets one response for each revision, and such responses of a
+ * stream are in the order of their revisions. Some clients read only the first event of a response.
  *
  * <p>A watch is synced (it has seen everything up to {@link #revision}), future (its start revision
  * is yet to come), unsynced (it has seen everything below its next revision, and catches up in
@@ -232,27 +234,15 @@ public final class WatchHub {
     if (states.slow() == 0) {
       recent.shrink();
     }
-    int from = 0;
-    while (from < changes.size()) {
-      long first = changes.get(from).revision();
-      Check.that(first > revision, "revision %d comes after %d", first, revision);
-      states.startFuture(first, Watcher.SyncState.SYNCED);
-      long next = states.nextStart();
-      int to = from;
-      long bytes = 0;
-      do {
-        bytes += changes.get(to).sizeBytes();
-        recent.add(changes.get(to));
-        to++;
-      } while (to < changes.size()
-          && changes.get(to).revision() < next
-          && bytes < limits.responseBytesMax());
-      List<RevisionEvents> batch = changes.subList(from, to);
-      revision = changes.get(to - 1).revision();
-      if (!states.synced().isEmpty()) {
-        deliver(batch);
+    for (RevisionEvents change : changes) {
+      long next = change.revision();
+      Check.that(next > revision, "revision %d comes after %d", next, revision);
+      revision = next;
+      states.startFuture(revision, Watcher.SyncState.SYNCED);
+      recent.add(change);
+      for (Watcher missed : sender.send(states.synced(), change)) {
+        states.move(missed, Watcher.SyncState.VICTIM, revision);
       }
-      from = to;
     }
   }
 
@@ -287,6 +277,7 @@ public final class WatchHub {
       for (Watcher watcher : stream.synced == 0 ? List.<Watcher>of() : stream.watchers.values()) {
         if (watcher.state == Watcher.SyncState.SYNCED) {
           states.move(watcher, Watcher.SyncState.UNSYNCED, next);
+          watcher.keepsUp = true;
         }
       }
     }
@@ -495,32 +486,6 @@ public final class WatchHub {
       return false;
     }
     return Math.max(watcher.eventsAt, watcher.equivalents.eventsAt) <= watcher.progressAt;
-  }
-
-  private void deliver(List<RevisionEvents> batch) {
-    List<Watcher> missed = new ArrayList<>();
-    for (RangeWatchers group : states.synced().match(batch)) {
-      for (EquivalentWatchers equivalents : group.equivalents()) {
-        List<Event> matched = group.matched(equivalents.flags);
-        if (matched.isEmpty()) {
-          continue;
-        }
-        long[] ids = equivalents.ids();
-        int sent = sender.send(equivalents, ids, matched, revision);
-        if (sent > 0) {
-          equivalents.eventsAt = sender.deliveries();
-        }
-        if (sent < ids.length) {
-          missed.addAll(List.copyOf(equivalents.watchers()).subList(sent, ids.length));
-        }
-      }
-      group.clearMatched();
-    }
-    // They got nothing of this batch, and everything before it.
-    long next = batch.get(0).revision();
-    for (Watcher watcher : missed) {
-      states.move(watcher, Watcher.SyncState.VICTIM, next);
-    }
   }
 
   private void releaseRetained() {

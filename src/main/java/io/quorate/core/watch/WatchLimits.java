@@ -8,7 +8,6 @@ import io.quorate.core.mvcc.WriteLimits;
  *
  * @param recentBytesMax how many bytes of events to keep in memory for watches that catch up: the
  *     recent events, and the parts of history that full streams have not taken yet
- * @param responseBytesMax a response of this many bytes takes no further revision
  * @param historyBytesMax how many bytes one read of history returns
  * @param revisionBytesMax the size above which a revision is sent from the store, in parts
  * @param catchUpWatchersMax how many watches one slice of history is delivered to
@@ -17,7 +16,6 @@ import io.quorate.core.mvcc.WriteLimits;
  */
 public record WatchLimits(
     int recentBytesMax,
-    int responseBytesMax,
     int historyBytesMax,
     long revisionBytesMax,
     int catchUpWatchersMax,
@@ -30,7 +28,6 @@ public record WatchLimits(
   public static final WatchLimits DEFAULT =
       new WatchLimits(
           (int) Heap.scaled(4L * MIB),
-          MIB / 16,
           (int) Heap.scaled(MIB),
           WriteLimits.DEFAULT.eventBytes(),
           4096,
@@ -45,7 +42,6 @@ public record WatchLimits(
   public WatchLimits withProgressInterval(long nanos) {
     return new WatchLimits(
         recentBytesMax,
-        responseBytesMax,
         historyBytesMax,
         revisionBytesMax,
         catchUpWatchersMax,

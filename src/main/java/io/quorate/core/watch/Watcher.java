@@ -44,6 +44,8 @@ final class Watcher {
   SyncState state = SyncState.GONE;
   // The first revision that it has not seen; without meaning while synced.
   long nextRevision;
+  // Unsynced only because events bypassed the hub, and its stream has not been full since.
+  boolean keepsUp;
   // Set while synced, and during the call that delivers to an unsynced watch.
   @Nullable EquivalentWatchers equivalents;
   // The hub's count of deliveries when this watch last got events while it was unsynced.
@@ -73,6 +75,14 @@ final class Watcher {
         wantsPrevious(flags),
         progressNotify,
         mayFragment(flags));
+  }
+
+  /** Forgets its equivalents, but not that it has got events with them. */
+  void leaveIndex() {
+    if (equivalents != null) {
+      eventsAt = Math.max(eventsAt, equivalents.eventsAt);
+      equivalents = null;
+    }
   }
 
   /** About how much of the heap a watch of {@code range} takes. */

@@ -87,9 +87,6 @@ final class WatcherStates {
     WatchStream stream = watcher.stream;
     switch (watcher.state) {
       case SYNCED -> {
-        if (watcher.equivalents != null) {
-          watcher.eventsAt = Math.max(watcher.eventsAt, watcher.equivalents.eventsAt);
-        }
         synced.remove(watcher);
         stream.synced--;
       }
@@ -101,6 +98,7 @@ final class WatcherStates {
     count(watcher, -1);
     watcher.state = to;
     watcher.nextRevision = nextRevision;
+    watcher.keepsUp &= to == Watcher.SyncState.UNSYNCED;
     count(watcher, 1);
     switch (to) {
       case SYNCED -> {

@@ -16,7 +16,7 @@ class CatchUpTest {
 
   /** A slice has about ten revisions, and three slices can be kept. */
   private static final WatchLimits LIMITS =
-      new WatchLimits(10_000, 200, 2_000, Long.MAX_VALUE, 100, 1000);
+      new WatchLimits(10_000, 2_000, Long.MAX_VALUE, 100, 1000);
 
   private final FakeHistory history = new FakeHistory();
   private WatchHub hub;

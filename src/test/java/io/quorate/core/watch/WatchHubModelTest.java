@@ -62,8 +62,7 @@ class WatchHubModelTest {
     Run(long seed) {
       random = new Random(seed);
       hub =
-          new WatchHub(
-              new WatchLimits(400, 300, 250, Long.MAX_VALUE, 3, 50), 0, 0, bound -> bound / 2);
+          new WatchHub(new WatchLimits(400, 250, Long.MAX_VALUE, 3, 50), 0, 0, bound -> bound / 2);
       for (long stream = 0; stream < STREAMS; stream++) {
         outs.put(stream, new RecordingWatchSink());
         live.put(stream, new LinkedHashMap<>());

@@ -14,7 +14,7 @@ class WatchHubTest {
   private static final WatchRequest.Options NOTIFY =
       new WatchRequest.Options(false, false, false, true, false);
   // Recent events hold only one small event, so that nearly everything is read from history.
-  private static final WatchLimits SMALL = new WatchLimits(60, 200, 150, Long.MAX_VALUE, 100, 1000);
+  private static final WatchLimits SMALL = new WatchLimits(60, 150, Long.MAX_VALUE, 100, 1000);
 
   private final FakeHistory history = new FakeHistory();
   private final RecordingWatchSink out = new RecordingWatchSink();
@@ -189,7 +189,51 @@ class WatchHubTest {
     out.take();
     hub.onApplied(List.of(history.change("a"), history.change("a"), history.change("a")));
     assertThat(out.take())
-        .containsExactly("events 1 @1 +a@1", "events 1 @3 +a@2 +a@3", "events 0 @3 +a@2 +a@3");
+        .containsExactly(
+            "events 1 @1 +a@1",
+            "events 1 @2 +a@2",
+            "events 0 @2 +a@2",
+            "events 1 @3 +a@3",
+            "events 0 @3 +a@3");
+  }
+
+  private List<RevisionEvents> watchTwoKeysAndChangeThemInTurn() {
+    open();
+    watch(key("a"), 0);
+    watch(key("b"), 0);
+    out.take();
+    return List.of(
+        history.change("a"), history.change("b"), history.change("a"), history.change("b"));
+  }
+
+  private void assertOneResponseForEachRevisionInOrder() {
+    assertThat(out.take())
+        .containsExactly(
+            "events 0 @1 +a@1", "events 1 @2 +b@2", "events 0 @3 +a@3", "events 1 @4 +b@4");
+  }
+
+  @Test
+  void syncedWatchesGetOneResponseForEachRevisionInOrder() {
+    hub.onApplied(watchTwoKeysAndChangeThemInTurn());
+    assertOneResponseForEachRevisionInOrder();
+  }
+
+  @Test
+  void watchesThatOnlyTheStoreHasDelayedGetTheSameResponses() {
+    hub.onStored(watchTwoKeysAndChangeThemInTurn().getLast().revision());
+    history.settle(hub);
+    assertOneResponseForEachRevisionInOrder();
+  }
+
+  @Test
+  void aDelayedWatchWhoseStreamFillsGetsTheRestTogether() {
+    hub.onStored(watchTwoKeysAndChangeThemInTurn().getLast().revision());
+    out.room = 1;
+    history.settle(hub);
+    out.makeRoom(Long.MAX_VALUE, hub, 1);
+    history.settle(hub);
+    assertThat(out.take())
+        .containsExactly("events 0 @1 +a@1", "events 1 @4 +b@2 +b@4", "events 0 @4 +a@3");
   }
 
   @Test

@@ -266,7 +266,7 @@ class WatchServiceTest {
 
   @Test
   void aSlowClientIsPausedAndLaterGetsAllEvents() throws Exception {
-    start(new WatchLimits(10_000, 1000, 5000, Long.MAX_VALUE, 100, 1L << 60), WatchGuard.NONE);
+    start(new WatchLimits(10_000, 5000, Long.MAX_VALUE, 100, 1L << 60), WatchGuard.NONE);
     create(key("a"));
     response(0);
     out.read(false);
