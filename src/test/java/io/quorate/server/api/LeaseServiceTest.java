@@ -236,7 +236,7 @@ class LeaseServiceTest {
                 port,
                 facts,
                 clients,
-                new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false),
+                new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false, Runnable::run),
                 () -> -5,
                 new CallQueue(Runnable::run, LeaseService.QUICK_CHECKS_MAX),
                 new CallQueue(Runnable::run),

@@ -44,6 +44,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,6 +212,40 @@ class QuotaTest {
     } finally {
       logger.detachAppender(log);
     }
+  }
+
+  /** Rewrites the value of a key many times at once. */
+  private List<Status> rewrite(String key, int times) {
+    byte[] request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8(key))
+            .setIgnoreValue(true)
+            .build()
+            .toByteArray();
+    List<TestCall> calls =
+        Stream.generate(() -> TestCall.unary(channel, "etcdserverpb.KV/Put", request))
+            .limit(times)
+            .toList();
+    return calls.stream().map(TestCall::status).toList();
+  }
+
+  @Test
+  void concurrentRewritesOfASmallValueAllSucceed() throws Exception {
+    start();
+    assertThat(put("a", 1).isOk()).isTrue();
+    assertThat(rewrite("a", 100)).allMatch(Status::isOk);
+  }
+
+  @Test
+  void concurrentRewritesOfALargeValueExceedTheQuotaByAtMostOne() throws Exception {
+    int valueBytes = 10_000;
+    start();
+    assertThat(put("a", valueBytes).isOk()).isTrue();
+    assertThat(rewrite("a", 100))
+        .filteredOn(status -> !status.isOk())
+        .isNotEmpty()
+        .allSatisfy(QuotaTest::assertRefused);
+    assertThat(node.state().summary().countedBytes()).isLessThan(QUOTA_BYTES + 2 * valueBytes);
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.quorate.server.api.common;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.pekko.Call;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
@@ -13,9 +15,12 @@ import java.util.function.Supplier;
  * NOSPACE alarm, so that all members refuse writes, and then refuses the write. Thread-safe.
  */
 public final class QuotaGuard {
+  private static final CompletionStage<Void> STARTED = CompletableFuture.completedStage(null);
+
   private final Supplier<CompletionStage<?>> raiseAlarm;
   private final LongPredicate hasRoomFor;
   private final BooleanSupplier disksLackSpace;
+  private final CallQueue rewrites;
   private final AtomicLong rewritingBytes = new AtomicLong();
 
   /** The latest proposal of the alarm. Guarded by this. */
@@ -26,14 +31,17 @@ public final class QuotaGuard {
    * @param hasRoomFor whether so many bytes more fit into the quota
    * @param disksLackSpace whether writes are refused because of disks, whose members raise the
    *     alarm
+   * @param threads begin the writes that have waited
    */
   public QuotaGuard(
       Supplier<CompletionStage<?>> raiseAlarm,
       LongPredicate hasRoomFor,
-      BooleanSupplier disksLackSpace) {
+      BooleanSupplier disksLackSpace,
+      Executor threads) {
     this.raiseAlarm = raiseAlarm;
     this.hasRoomFor = hasRoomFor;
     this.disksLackSpace = disksLackSpace;
+    this.rewrites = new CallQueue(threads, 1);
   }
 
   /**
@@ -62,19 +70,24 @@ public final class QuotaGuard {
   }
 
   /**
-   * Admits a write that stores up to {@code bytesMax} of existing values again, which its request
-   * does not show. If those in flight may not fit together, only one is admitted at a time.
+   * Runs a {@code write} that stores up to {@code bytesMax} of existing values again, which its
+   * request does not show. A write that might not fit beside those in flight waits for its turn,
+   * and is refused only if the quota is exhausted by then.
    *
-   * @return to be run once, when the write has ended
-   * @throws io.quorate.base.EtcdException "too many requests"
+   * @param write completes when the write has been applied or has failed
+   * @return fails if the write was not run
    */
-  public Runnable admitRewrite(long bytesMax) {
-    long all = rewritingBytes.addAndGet(bytesMax);
-    Runnable end = () -> rewritingBytes.addAndGet(-bytesMax);
-    if (all > bytesMax && !hasRoomFor.test(all)) {
-      end.run();
-      throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
-    }
-    return end;
+  public CompletionStage<Void> rewrite(
+      Call call, long bytesMax, Supplier<CompletionStage<Void>> write) {
+    return runsBesideOthers(bytesMax, write)
+        ? STARTED
+        : rewrites.take(
+            call, () -> runsBesideOthers(bytesMax, write) ? STARTED : withRoomFor(1, write));
+  }
+
+  private boolean runsBesideOthers(long bytesMax, Supplier<CompletionStage<Void>> write) {
+    boolean fits = hasRoomFor.test(rewritingBytes.addAndGet(bytesMax));
+    (fits ? write.get() : STARTED).whenComplete((_, _) -> rewritingBytes.addAndGet(-bytesMax));
+    return fits;
   }
 }

@@ -36,6 +36,7 @@ import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.rpc.Rpc;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -69,7 +70,8 @@ public final class KvService implements KV {
           new QuotaGuard(
               () -> node.requests().propose(ChangeAlarm.byQuota(true, node.memberId())),
               node::hasRoomFor,
-              node::majorityLacksSpace),
+              node::majorityLacksSpace,
+              node.threads()),
           txnOpsMax,
           requestBytesMax);
     }
@@ -198,38 +200,54 @@ public final class KvService implements KV {
     if (returnsPairs(op)) {
       responder.checkRoom();
     }
-    long rewrites = rewrites(op);
-    if (rewrites > 0) {
-      responder.onEnd(quota.admitRewrite(rewrites * shared.requestBytesMax()));
-    }
     reply.enter(Stage.CONSENSUS);
-    StateMachineCommand command = new StateMachineCommand.Write(op);
+    long rewrites = rewrites(op);
+    if (rewrites == 0) {
+      propose(client, op, responder, deletion == null);
+      return reply.stage();
+    }
+    return quota
+        .rewrite(
+            call,
+            rewrites * shared.requestBytesMax(),
+            () -> {
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              responder.onEnd(() -> ended.complete(null));
+              propose(client, op, responder, true);
+              return ended;
+            })
+        .thenCompose(_ -> reply.stage());
+  }
+
+  private void propose(
+      @Nullable AuthInfo client, KvOp op, WriteResponder<?> responder, boolean releasesRequest) {
     node.requests()
         .propose(
             client,
-            command,
+            new StateMachineCommand.Write(op),
             responder,
             call.context().holder(),
             responder.guardedBy(call.context().guard()));
-    if (deletion == null) {
+    if (releasesRequest) {
       call.releaseRequest();
     }
-    return reply.stage();
   }
 
   /** How many puts of a write keep their value, and so store it once more. */
   private static long rewrites(KvOp op) {
-    if (op instanceof KvOp.Txn txn) {
-      long count = 0;
-      for (KvOp each : txn.success()) {
-        count += rewrites(each);
-      }
-      for (KvOp each : txn.failure()) {
-        count += rewrites(each);
-      }
-      return count;
+    return switch (op) {
+      case KvOp.Put put -> put.ignoreValue() ? 1 : 0;
+      case KvOp.Txn txn -> Math.max(rewrites(txn.success()), rewrites(txn.failure()));
+      case KvOp.Range _, KvOp.DeleteRange _ -> 0;
+    };
+  }
+
+  private static long rewrites(List<KvOp> ops) {
+    long count = 0;
+    for (KvOp op : ops) {
+      count += rewrites(op);
     }
-    return op instanceof KvOp.Put put && put.ignoreValue() ? 1 : 0;
+    return count;
   }
 
   /** Whether the response to a write contains pairs. */

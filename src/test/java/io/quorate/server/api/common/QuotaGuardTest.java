@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class QuotaGuardTest {
   private final List<CompletableFuture<String>> alarms = new ArrayList<>();
   private final QuotaGuard quota =
-      new QuotaGuard(this::raiseAlarm, bytes -> bytes <= 100, () -> false);
+      new QuotaGuard(this::raiseAlarm, bytes -> bytes <= 100, () -> false, Runnable::run);
 
   private CompletionStage<?> raiseAlarm() {
     CompletableFuture<String> alarm = new CompletableFuture<>();
@@ -52,21 +52,5 @@ class QuotaGuardTest {
 
     assertThat(write(101)).isNotDone();
     assertThat(alarms).hasSize(2);
-  }
-
-  private void assertRefused(long bytes) {
-    assertThatThrownBy(() -> quota.admitRewrite(bytes))
-        .hasMessage(EtcdError.REQUEST_TOO_MANY_REQUESTS.text());
-  }
-
-  @Test
-  void rewritesThatMayNotFitTogetherRunOneAtATime() {
-    Runnable large = quota.admitRewrite(1000);
-    assertRefused(1);
-    large.run();
-
-    quota.admitRewrite(60);
-    quota.admitRewrite(40);
-    assertRefused(1);
   }
 }
