@@ -13,6 +13,7 @@ import io.quorate.client.wire.TlsSettings;
 import io.quorate.client.wire.TlsSource;
 import io.quorate.client.wire.TlsSource.KeyAccess;
 import io.quorate.net.dns.DnsSettings;
+import io.quorate.net.x509.TrustedCas;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -158,12 +159,12 @@ public final class ClientBuilder {
    * warning and keeps the last valid content.
    */
   public ClientBuilder caCertificate(Path pem) {
-    return withTls("caCertificate", settings.tls().withTrusted(TlsSource.cas(pem)));
+    return trusting("caCertificate", TlsSource.cas(pem));
   }
 
   /** As {@link #caCertificate(Path)}, with the content of the file. */
   public ClientBuilder caCertificate(byte[] pem) {
-    return withTls("caCertificate", settings.tls().withTrusted(TlsSource.cas(pem)));
+    return trusting("caCertificate", TlsSource.cas(pem));
   }
 
   /** As {@link #caCertificate(Path)}, with the text of the file. */
@@ -177,12 +178,12 @@ public final class ClientBuilder {
    * @param password null if the certificates can be read without one
    */
   public ClientBuilder trustStore(Path file, char @Nullable [] password) {
-    return withTls("trustStore", settings.tls().withTrusted(TlsSource.trustStore(file, password)));
+    return trusting("trustStore", TlsSource.trustStore(file, password));
   }
 
   /** Trusts the certificates that {@code store} has when the client is opened. */
   public ClientBuilder trustStore(KeyStore store) {
-    return withTls("trustStore", settings.tls().withTrusted(TlsSource.trustStore(store)));
+    return trusting("trustStore", TlsSource.trustStore(store));
   }
 
   /**
@@ -312,6 +313,13 @@ public final class ClientBuilder {
     return insecureSkipTlsVerify();
   }
 
+  private ClientBuilder trusting(String method, TlsSource<TrustedCas> cas) {
+    if (isSet(method)) {
+      throw new IllegalArgumentException("cannot use " + method + " twice; pass all CAs at once");
+    }
+    return withTls(method, settings.tls().withTrusted(cas));
+  }
+
   private ClientBuilder withTls(String method, TlsSettings tls) {
     return with(settings.with(tls)).noting(method);
   }
@@ -374,7 +382,9 @@ public final class ClientBuilder {
 
   /** Uses only the configured endpoints, and ignores those in the cluster's member list. */
   public ClientBuilder withoutMemberSync() {
-    return with(settings.with(ChannelSettings.Routing.ENDPOINTS));
+    return settings.routing() == ChannelSettings.Routing.ORDERED
+        ? this
+        : with(settings.with(ChannelSettings.Routing.ENDPOINTS));
   }
 
   /**

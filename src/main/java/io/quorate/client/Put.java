@@ -45,9 +45,9 @@ public record Put(
     return new Put(key, Bytes.EMPTY, lease, returnsPrevious, true, keepsLease);
   }
 
-  /** Returns a copy that keeps the lease of the key. */
+  /** Returns a copy that keeps the lease of the key. With {@link #withLease}, the put fails. */
   public Put keepingLease() {
-    return new Put(key, value, 0, returnsPrevious, keepsValue, true);
+    return new Put(key, value, lease, returnsPrevious, keepsValue, true);
   }
 
   @Override

@@ -50,6 +50,18 @@ public record Range(
   public record Bounds(long modMin, long modMax, long createMin, long createMax) {
     /** No limits. */
     public static final Bounds NONE = new Bounds(0, 0, 0, 0);
+
+    private Bounds and(Bounds other) {
+      return new Bounds(
+          Math.max(modMin, other.modMin),
+          lower(modMax, other.modMax),
+          Math.max(createMin, other.createMin),
+          lower(createMax, other.createMax));
+    }
+
+    private static long lower(long max, long otherMax) {
+      return max == 0 || (otherMax != 0 && otherMax < max) ? otherMax : max;
+    }
   }
 
   /** Reads {@code keys}; linearizable. */
@@ -103,9 +115,9 @@ public record Range(
     return new Range(keys, limit, revision, order, parts, true, bounds);
   }
 
-  /** Returns a copy that returns only keys whose revisions are within {@code wanted}. */
+  /** Returns a copy that returns only keys whose revisions are also within {@code wanted}. */
   public Range within(Bounds wanted) {
-    return new Range(keys, limit, revision, order, parts, isSerializable, wanted);
+    return new Range(keys, limit, revision, order, parts, isSerializable, bounds.and(wanted));
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Executes one list of operations if all comparisons are true, and another list otherwise, in one
@@ -24,14 +25,28 @@ public record Txn(List<Compare> compares, List<Op> then, List<Op> otherwise) imp
     return new Txn(Arrays.asList(compares), List.of(), List.of());
   }
 
-  /** Returns a copy that executes {@code ops} if all comparisons are true. */
+  /** Returns a copy that also executes {@code ops}, last, if all comparisons are true. */
   public Txn then(Op... ops) {
-    return new Txn(compares, Arrays.asList(ops), otherwise);
+    return then(Arrays.asList(ops));
   }
 
-  /** Returns a copy that executes {@code ops} if a comparison is false. */
+  /** As {@link #then(Op...)}, with a list. */
+  public Txn then(List<? extends Op> ops) {
+    return new Txn(compares, joined(then, ops), otherwise);
+  }
+
+  /** Returns a copy that also executes {@code ops}, last, if a comparison is false. */
   public Txn otherwise(Op... ops) {
-    return new Txn(compares, then, Arrays.asList(ops));
+    return otherwise(Arrays.asList(ops));
+  }
+
+  /** As {@link #otherwise(Op...)}, with a list. */
+  public Txn otherwise(List<? extends Op> ops) {
+    return new Txn(compares, then, joined(otherwise, ops));
+  }
+
+  private static List<Op> joined(List<Op> first, List<? extends Op> last) {
+    return Stream.<Op>concat(first.stream(), last.stream()).toList();
   }
 
   @Override

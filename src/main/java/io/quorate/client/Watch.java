@@ -99,19 +99,42 @@ public record Watch(
     return of(Interval.prefix(prefix));
   }
 
-  /** Returns a copy that begins at {@code revision}, greater than 0. */
+  /**
+   * Returns a copy that begins at {@code revision}, greater than 0.
+   *
+   * @throws IllegalArgumentException if this watch begins with a list
+   */
   public Watch at(long revision) {
+    refuseBoth(begin instanceof Begin.List, "at and withList");
     return new Watch(keys, new Begin.At(revision), filter, returnsPrevious, quiet);
   }
 
-  /** Returns a copy that begins with a list of all keys. */
+  /**
+   * Returns a copy that begins with a list of all keys.
+   *
+   * @throws IllegalArgumentException if this watch begins at a revision
+   */
   public Watch withList() {
+    refuseBoth(begin instanceof Begin.At, "at and withList");
     return new Watch(keys, new Begin.List(), filter, returnsPrevious, quiet);
   }
 
-  /** Returns a copy with another filter. */
+  /**
+   * Returns a copy with a filter.
+   *
+   * @throws IllegalArgumentException if this watch filters out the other kind of change
+   */
   public Watch without(Filter left) {
+    refuseBoth(
+        filter != left && filter != Filter.NOTHING && left != Filter.NOTHING,
+        "without(PUTS) and without(DELETES)");
     return new Watch(keys, begin, left, returnsPrevious, quiet);
+  }
+
+  private static void refuseBoth(boolean hasBoth, String calls) {
+    if (hasBoth) {
+      throw new IllegalArgumentException("cannot use both " + calls + "; remove one of them");
+    }
   }
 
   /** Returns a copy whose changes contain the previous key. */

@@ -144,7 +144,7 @@ class ClientTlsIT {
       Files.move(renewed.key(), own.key(), StandardCopyOption.REPLACE_EXISTING);
       Files.move(renewed.certificate(), own.certificate(), StandardCopyOption.REPLACE_EXISTING);
       assertRefused(client(renewing));
-      assertServed(client(renewing).trusting(theirs));
+      assertServed(Client.at(renewing.clientUrl()).trusting(theirs));
       get(before.put("k", "w"));
     }
   }
