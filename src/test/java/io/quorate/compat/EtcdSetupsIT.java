@@ -217,8 +217,7 @@ class EtcdSetupsIT {
         left=$(etcdctl lease timetolive $lease -w fields | sed -n 's/^"TTL" : //p')
         etcdctl get --prefix '' -w fields | grep -vE 'ClusterID|MemberID|RaftTerm' > keys
         """;
-    ReleasedData.AT_6BCEE727.unzip("backup.zip", folder);
-    script("./etcdutl" + restore);
+    ReleasedData.AT_6BCEE727.unzip("stopped.zip", member.dataDir());
     ServerProcess server = start("./etcd");
     script(read + "test $left -lt 999999750; mv keys before; etcdctl snapshot save backup.db");
     server.kill();

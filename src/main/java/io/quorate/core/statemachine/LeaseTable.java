@@ -115,4 +115,19 @@ final class LeaseTable implements LeaseIndex {
     store.putTable(SystemTable.LEASE, Bytes.ofLong(lease.id()), lease.encode());
     return lease;
   }
+
+  /** Writes to {@code store} that the leases on {@code disk} have their full TTL. */
+  static void restartAll(DiskView disk, KvStore store) {
+    disk.scan(
+        SystemTable.LEASE,
+        Bytes.EMPTY,
+        (id, row) -> {
+          ReplicatedLease lease = ReplicatedLease.decode(id.longAt(0), row);
+          if (lease.remainingTtl() > 0) {
+            store.putTable(
+                SystemTable.LEASE, id, new ReplicatedLease(lease.id(), lease.ttl(), 0).encode());
+          }
+          return true;
+        });
+  }
 }

@@ -136,12 +136,22 @@ public final class StateMachine {
    * store that was restored, it replaces what belonged to the former cluster.
    */
   public static Memtable bootstrapMemtable(Collection<ClusterMember> members) {
-    return bootstrapMemtable(members, Incarnation.UNKNOWN);
+    return withMembers(emptyStore(), members, Incarnation.UNKNOWN);
   }
 
-  /** The same for a cluster whose members have agreed on their incarnation beforehand. */
-  public static Memtable bootstrapMemtable(Collection<ClusterMember> members, long incarnation) {
+  /**
+   * The same for the store {@code restored}, with an incarnation on which the members may have
+   * agreed. Its leases lose their checkpoints.
+   */
+  public static Memtable bootstrapMemtable(
+      Collection<ClusterMember> members, long incarnation, DiskView restored) {
     KvStore empty = emptyStore();
+    LeaseTable.restartAll(restored, empty);
+    return withMembers(empty, members, incarnation);
+  }
+
+  private static Memtable withMembers(
+      KvStore empty, Collection<ClusterMember> members, long incarnation) {
     for (ClusterMember member : members) {
       empty.putTable(SystemTable.MEMBER, Bytes.ofLong(member.id()), member.encode());
     }

@@ -37,9 +37,6 @@ public final class BackendExport implements AutoCloseable {
   /** The bucket with the times of revisions, which etcd keeps and ignores. */
   static final String TIMES = "quorateTimes";
 
-  /** The bucket with the remaining seconds of leases by their ids, which etcd ignores too. */
-  static final String CHECKPOINTS = "quorateLeaseCheckpoints";
-
   /** The value of an alarm that clears itself. etcd reads only the keys of alarms. */
   static final Bytes BY_QUOTA = Bytes.wrap(new byte[] {1});
 
@@ -201,7 +198,6 @@ public final class BackendExport implements AutoCloseable {
       out = new BoltWriter(output);
       add("key", head.isEmpty() ? this::measureRevisions : this::writeRevision);
       add("lease", () -> writeTable(SystemTable.LEASE, this::writeLease));
-      add(CHECKPOINTS, () -> writeTable(SystemTable.LEASE, this::writeCheckpoint));
       add(TIMES, () -> writeTable(SystemTable.TIME, this::writeTime));
       smallBuckets.forEach((name, rows) -> add(name, () -> writeAll(rows)));
     }
@@ -263,13 +259,6 @@ public final class BackendExport implements AutoCloseable {
 
     private void writeLease(Bytes id, Bytes row) throws IOException {
       out.put(id, BackendCodec.encode(ReplicatedLease.decode(id.longAt(0), row)));
-    }
-
-    private void writeCheckpoint(Bytes id, Bytes row) throws IOException {
-      long seconds = ReplicatedLease.decode(id.longAt(0), row).remainingTtl();
-      if (seconds > 0) {
-        out.put(id, Bytes.ofLong(seconds));
-      }
     }
 
     private void writeTime(Bytes key, Bytes row) throws IOException {

@@ -23,7 +23,6 @@ import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -208,37 +207,18 @@ final class BackendImport {
   }
 
   private void copyLeases() throws IOException {
-    Map<Long, Long> checkpoints = checkpoints();
     Set<Long> ids = new HashSet<>();
     ImportedState state = new ImportedState();
     BoltCursor leases = file.bucket("lease");
     while (leases.next()) {
       ReplicatedLease lease = BackendCodec.lease(leases.value());
       ids.add(lease.id());
-      long remaining = checkpoints.getOrDefault(lease.id(), lease.remainingTtl());
-      state.add(new ReplicatedLease(lease.id(), lease.ttl(), remaining));
+      state.add(lease);
     }
     store.add(state.toMemtable());
     if (!ids.isEmpty()) {
       attachKeys(ids);
     }
-  }
-
-  /**
-   * The checkpoints of an export, unless etcd has used the file since, and may have renewed the
-   * leases. An export has no position in a log, and etcd writes one when it restores or serves it.
-   */
-  private Map<Long, Long> checkpoints() throws IOException {
-    Map<Long, Long> seconds = new HashMap<>();
-    if (positionIn(file).index() == 0) {
-      for (BoltCursor rows = file.bucket(BackendExport.CHECKPOINTS); rows.next(); ) {
-        if (rows.key().size() != Long.BYTES || rows.value().size() != Long.BYTES) {
-          throw new BoltException("the checkpoint of a lease is malformed");
-        }
-        seconds.put(rows.key().longAt(0), rows.value().longAt(0));
-      }
-    }
-    return seconds;
   }
 
   /** Attaches each key to the lease of its newest revision, if that lease exists. */

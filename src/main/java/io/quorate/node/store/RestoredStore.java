@@ -1,6 +1,8 @@
 package io.quorate.node.store;
 
 import io.quorate.base.Incarnation;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
@@ -28,8 +30,8 @@ public final class RestoredStore {
   private RestoredStore() {}
 
   /**
-   * Turns the store in {@code dir} into that of a new cluster. Keys, leases and alarms stay.
-   * Blocks.
+   * Turns the store in {@code dir} into that of a new cluster. Keys, leases and alarms stay. Leases
+   * restart with their full TTL, since they may have been renewed after the snapshot. Blocks.
    *
    * @param members all members of the new cluster
    * @param bump how many revisions are skipped, at least 0, so that no revision that a client may
@@ -67,8 +69,12 @@ public final class RestoredStore {
             "--bump-revision is " + Long.toUnsignedString(bump) + ", beyond the last revision");
       }
       long revision = before.revision() + bump;
+      Memtable rows;
+      try (DiskView view = disk.openView()) {
+        rows = StateMachine.bootstrapMemtable(members, incarnation, view);
+      }
       disk.replaceMembership(
-          StateMachine.bootstrapMemtable(members, incarnation),
+          rows,
           new StoreMeta(
               RaftRecovery.BOOTSTRAP_INDEX,
               term,

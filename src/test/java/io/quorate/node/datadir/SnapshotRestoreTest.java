@@ -149,18 +149,19 @@ class SnapshotRestoreTest {
   @Test
   void keepsKeysAndLeasesAndReplacesMembers() throws Exception {
     List<RevisionRow> before;
-    List<String> leases;
     try (LmdbStore old = new LmdbStore(temp.resolve("store"), MAP_BYTES);
         DiskView view = old.openView()) {
       before = DiskRows.of(view);
-      leases = table(view, SystemTable.LEASE);
     }
     MemberIdentity identity = restore(request(file, "b", 0));
     List<MemberIdentity.InitialMember> initial = config("b").initialMembers();
     try (LmdbStore store = new LmdbStore(temp.resolve("b.quorate/member/store"), MAP_BYTES);
         DiskView view = store.openView()) {
       assertThat(DiskRows.of(view)).isEqualTo(before).isNotEmpty();
-      assertThat(table(view, SystemTable.LEASE)).isEqualTo(leases).hasSize(1);
+      // With its TTL, and without the checkpoint of 30 s.
+      assertThat(table(view, SystemTable.LEASE))
+          .containsExactly(
+              Bytes.ofLong(SnapshotFixtures.LEASE) + "=" + Bytes.wrap(new byte[] {60, 0}));
       assertThat(table(view, SystemTable.MEMBER))
           .containsExactlyElementsOf(
               initial.stream()

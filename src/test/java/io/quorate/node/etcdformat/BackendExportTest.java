@@ -10,7 +10,6 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
-import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ImportedState;
 import io.quorate.core.statemachine.ReplicatedLease;
@@ -18,7 +17,6 @@ import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
-import io.quorate.server.ReleasedData;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.SnapshotFixtures;
@@ -144,57 +142,13 @@ class BackendExportTest {
     }
   }
 
-  private Path exportLeases() throws IOException {
+  @Test
+  void omitsTheCheckpointsOfLeases() throws IOException {
     state.add(new ReplicatedLease(1, 320, 0));
     state.add(new ReplicatedLease(2, 320, 20));
-    return export(-1);
-  }
-
-  private List<Long> restoredCheckpoints(Path file) throws IOException {
-    List<Long> seconds = new ArrayList<>();
-    try (DiskView disk = restore(file)) {
-      disk.scan(
-          SystemTable.LEASE,
-          Bytes.EMPTY,
-          (id, row) -> seconds.add(ReplicatedLease.decode(id.longAt(0), row).remainingTtl()));
-    }
-    return seconds;
-  }
-
-  @Test
-  void onlyQuorateSeesTheCheckpointsOfLeases() throws IOException {
-    Path file = exportLeases();
-    assertThat(EtcdFiles.bucket(file, "lease").values())
+    assertThat(EtcdFiles.bucket(export(-1), "lease").values())
         .extracting(BackendCodec::lease)
         .containsExactly(new ReplicatedLease(1, 320, 0), new ReplicatedLease(2, 320, 0));
-    assertThat(restoredCheckpoints(file)).containsExactly(0L, 20L);
-  }
-
-  @Test
-  void aSnapshotOfAnEarlierReleaseKeepsItsCheckpoint() throws IOException {
-    ReleasedData.AT_6BCEE727.unzip("backup.zip", dir);
-    assertThat(restoredCheckpoints(dir.resolve("backup.db"))).containsExactly(999_999_700L);
-  }
-
-  @Test
-  void onceEtcdHasUsedTheFileOnlyItsOwnCheckpointsCount() throws IOException {
-    Path file = exportLeases();
-    TreeMap<Bytes, Bytes> leases = EtcdFiles.bucket(file, "lease");
-    leases.merge(Bytes.ofLong(1), Bytes.wrap(new byte[] {0x18, 9}), Bytes::concat);
-    Path used =
-        EtcdFiles.write(
-            dir.resolve("used"),
-            Map.of(
-                "key",
-                new TreeMap<>(),
-                "meta",
-                new TreeMap<>(Map.of(Bytes.utf8("consistent_index"), Bytes.ofLong(1))),
-                "lease",
-                leases,
-                BackendExport.CHECKPOINTS,
-                EtcdFiles.bucket(file, BackendExport.CHECKPOINTS)));
-    Path saved = SnapshotFixtures.withDigest(dir.resolve("saved"), Files.readAllBytes(used));
-    assertThat(restoredCheckpoints(saved)).containsExactly(9L, 0L);
   }
 
   @Test
