@@ -301,7 +301,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
       dependencies.listener().applied(results);
       dependencies.reader().publish(machine.endBatch());
     }
-    dependencies.listener().published(results, clock.nanoTime() - begin);
+    long end = clock.nanoTime();
+    pace.applied(end);
+    dependencies.listener().published(results, end - begin);
     publishSummary();
     dependencies.raft().applied(machine.appliedIndex(), confChanges, machine.isPaused());
     dependencies.proposals().applied(results, dependencies.threads());

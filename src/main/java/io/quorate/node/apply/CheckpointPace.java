@@ -8,13 +8,17 @@ import java.util.function.DoubleSupplier;
  * Decides when a memtable that is not full is written. Syncs of the log wait for a checkpoint, and
  * the memtable and LMDB's dirty pages take memory, so checkpoints should be small. But small ones
  * write the same pages more often. So under a light load they are as frequent as a small share of
- * the time allows. Used by one thread; times are monotonic, in nanoseconds.
+ * the time allows, and one follows as soon as writes pause. Used by one thread; times are
+ * monotonic, in nanoseconds.
  */
 final class CheckpointPace {
   /** The age at which any memtable is written. */
   private static final Duration AGE_MAX = Duration.ofSeconds(10);
 
   private static final Duration AGE_MIN = Duration.ofSeconds(1);
+
+  /** Writes have paused after this time, and a copy of the store's file should have them. */
+  private static final Duration PAUSE_MIN = Duration.ofMillis(250);
 
   /** A smaller memtable waits for {@link #AGE_MAX}. */
   private static final long EARLY_BYTES_MIN = 1 << 20;
@@ -35,6 +39,7 @@ final class CheckpointPace {
   private double scale = 1;
   private long beganNanos;
   private long tookNanos;
+  private long appliedNanos;
 
   /**
    * @param random gives numbers from 0 to 1 that differ between members
@@ -42,6 +47,7 @@ final class CheckpointPace {
   CheckpointPace(long nowNanos, DoubleSupplier random) {
     this.random = random;
     this.beganNanos = nowNanos;
+    this.appliedNanos = nowNanos;
   }
 
   /** A new memtable has become the active one. */
@@ -55,10 +61,16 @@ final class CheckpointPace {
     tookNanos = nowNanos - beganNanos;
   }
 
+  /** Entries were applied. */
+  void applied(long nowNanos) {
+    appliedNanos = nowNanos;
+  }
+
   /** Whether the active memtable, with so many rows and bytes of heap, is to be written. */
   boolean isDue(long nowNanos, int rows, long heapBytes) {
     long age = nowNanos - beganNanos;
     return age >= AGE_MAX.toNanos()
+        || nowNanos - appliedNanos >= PAUSE_MIN.toNanos()
         || (heapBytes >= (long) (scale * EARLY_BYTES_MIN)
             && rows <= LIGHT_ROWS_MAX * TimeUnit.NANOSECONDS.toMillis(age) / 1_000
             && age

@@ -3,6 +3,7 @@ package io.quorate.node.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,7 +25,16 @@ class CheckpointPaceTest {
     CheckpointPace pace = new CheckpointPace(0, () -> random);
     pace.began(begin);
     pace.written(begin + TimeUnit.MILLISECONDS.toNanos(took));
+    pace.applied(begin + TimeUnit.MILLISECONDS.toNanos(due) - 1);
     assertThat(pace.isDue(begin + TimeUnit.MILLISECONDS.toNanos(due) - 1, rows, bytes)).isFalse();
     assertThat(pace.isDue(begin + TimeUnit.MILLISECONDS.toNanos(due), rows, bytes)).isTrue();
+  }
+
+  @Test
+  void isDueOnceWritesPause() {
+    CheckpointPace pace = new CheckpointPace(0, () -> 0);
+    pace.applied(TimeUnit.MILLISECONDS.toNanos(100));
+    assertThat(pace.isDue(TimeUnit.MILLISECONDS.toNanos(349), 1, 100)).isFalse();
+    assertThat(pace.isDue(TimeUnit.MILLISECONDS.toNanos(350), 1, 100)).isTrue();
   }
 }

@@ -380,6 +380,18 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
+  void restoreRefusesAStoreThatIsBehindItsLogButNotACopy(@TempDir Path other) throws Exception {
+    leaveAnUncommittedEntry();
+    Path file = dir.resolve("member/snap/db");
+    String target = "--data-dir=" + other.resolve("restored");
+    assertThat(run("snapshot", "restore", file.toString(), "--skip-hash-check", target)).isOne();
+    assertThat(err.toString()).contains("later writes are omitted", "quorate utl export");
+
+    String copy = Files.copy(file, other.resolve("db")).toString();
+    assertThat(run("snapshot", "restore", copy, "--skip-hash-check", target)).isZero();
+  }
+
+  @Test
   void exportRefusesAStoreWithoutItsLog(@TempDir Path other) throws Exception {
     String data = unzipped("killed.zip");
     assertThat(run("export", data, other + "/whole.db")).as(err.toString()).isZero();
