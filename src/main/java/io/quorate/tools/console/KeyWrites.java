@@ -1,6 +1,7 @@
 package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -10,12 +11,13 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.tools.console.Failure.Code;
+import io.quorate.tools.revert.LockKeys;
 import java.util.Optional;
 
 /**
  * Changes of one key. Each takes effect only if the key still has the {@code modRevision} that the
  * operator saw, where 0 means that it does not exist. A key that exists keeps its lease, and one
- * that is created has none.
+ * that is created again gets the lease that it had.
  */
 final class KeyWrites {
   private KeyWrites() {}
@@ -29,15 +31,16 @@ final class KeyWrites {
     }
     // Any other value was shown decoded or escaped, and that text must not replace it.
     current.ifPresent(KeyViews::editable);
-    return write(cluster, request, put(request, value), seen == 0 ? "Created" : "Changed");
+    long lease = request.has("lease") ? request.id("lease") : 0;
+    return write(cluster, request, put(request, value, lease), seen == 0 ? "Created" : "Changed");
   }
 
   /** Copies the bytes of an older revision, which never pass through the page. */
   static Json restore(Cluster cluster, Request request) {
     long revision = request.revision("revision");
-    ByteString value = KeyViews.existing(cluster.keys().read(request.key(), revision)).getValue();
+    KeyValue old = KeyViews.existing(cluster.keys().read(request.key(), revision));
     String what = "Put the value of revision " + revision + " back into";
-    return write(cluster, request, put(request, value), what);
+    return write(cluster, request, put(request, old.getValue(), old.getLease()), what);
   }
 
   static Json delete(Cluster cluster, Request request) {
@@ -46,13 +49,18 @@ final class KeyWrites {
     return write(cluster, request, RequestOp.newBuilder().setRequestDeleteRange(delete), "Deleted");
   }
 
-  private static RequestOp.Builder put(Request request, ByteString value) {
+  private static RequestOp.Builder put(Request request, ByteString value, long formerLease) {
+    boolean exists = request.integer("modRevision") != 0;
+    if (!exists && LockKeys.isLockKey(Bytes.wrap(request.key().toByteArray()), formerLease)) {
+      throw new Failure(Code.FAILED, "the key was part of a lock, which only its owner can take");
+    }
     return RequestOp.newBuilder()
         .setRequestPut(
             PutRequest.newBuilder()
                 .setKey(request.key())
                 .setValue(value)
-                .setIgnoreLease(request.integer("modRevision") != 0));
+                .setLease(exists ? 0 : formerLease)
+                .setIgnoreLease(exists));
   }
 
   private static Json write(Cluster cluster, Request request, RequestOp.Builder op, String what) {

@@ -80,6 +80,9 @@ final class RevertPlan {
     if (!isExact || (now.lease() != 0 && past.lacksLeases())) {
       return Step.Kind.CREATED;
     }
+    if (LockKeys.isLockKey(now.key(), now.lease())) {
+      return Step.Kind.LOCK;
+    }
     return past.mayLack(now.key()) ? Step.Kind.LOST : Step.Kind.DELETE;
   }
 
@@ -89,6 +92,9 @@ final class RevertPlan {
     }
     if (then.lease() != 0 && !lives(then.lease())) {
       return Step.Kind.LEASE_ENDED;
+    }
+    if (LockKeys.isLockKey(then.key(), then.lease())) {
+      return Step.Kind.LOCK;
     }
     // A key that only seems to have been missing was deleted after the preview.
     if (then.version() == KeyState.LOST || (!exists && present.mayLack(then.key()))) {

@@ -20,6 +20,7 @@ public record Step(Kind kind, Bytes key, Optional<KeyValue> past, Optional<KeyVa
     CHANGED("keep", "changed since"),
     CREATED("keep", "created since"),
     LEASE_ENDED("skip", "lease ended"),
+    LOCK("leave", "key of a lock"),
     LEFT_OUT("leave", "to Kubernetes"),
     LOST("skip", "not kept"),
     /** Found while writing, as is the next. */

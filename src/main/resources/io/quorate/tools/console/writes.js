@@ -22,15 +22,6 @@ export function ask(request) {
   question.set(request);
 }
 
-/** For a question whose write drops the lease that the key had. */
-export const Permanent = () => html`
-  <${Banner} tone="warn">
-    <p>
-      <strong>The key had a lease, and will no longer expire. </strong>
-      If it is part of a lock or an election, it blocks all others until it is deleted.
-    </p>
-  <//>`;
-
 /** For a question that writes the key `bytes`. */
 export const Bypass = ({ bytes }) => bytes.startsWith('/registry/') && html`
   <${Banner} tone="warn">

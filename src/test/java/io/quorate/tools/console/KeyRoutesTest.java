@@ -241,6 +241,29 @@ class KeyRoutesTest extends StoreFixture {
     assertThat(stored("k").value()).isEqualTo(BINARY);
   }
 
+  /** Puts and deletes a key with a lease, and returns the response to its restore. */
+  private JsonNode restoreLeased(String key, long lease) {
+    long revision = get(client.put(Put.of(key, "v").withLease(lease))).revision();
+    get(client.delete(key));
+    return api.post("restore", "key", b64(key), "modRevision", 0, "revision", revision);
+  }
+
+  @Test
+  void aRestoredKeyGetsItsLeaseUnlessItIsALock() {
+    long lease = get(client.leases().grant(Duration.ofHours(1)));
+    String lock = "lock/" + Long.toHexString(lease);
+    assertThat(error(restoreLeased(lock, lease))).isEqualTo("failed");
+    assertThat(error(restoreLeased("access", lease))).isEmpty();
+    KeyValue restored = stored("access");
+    assertThat(restored.lease()).isEqualTo(lease);
+
+    get(client.leases().revoke(lease));
+    JsonNode late =
+        api.post(
+            "restore", "key", b64("access"), "modRevision", 0, "revision", restored.modRevision());
+    assertThat(late.at("/error/message").asString()).contains("lease not found");
+  }
+
   @Test
   void hidesSecretsEverywhereUntilTheyAreAskedFor() throws IOException {
     String secret = "{\"kind\":\"Secret\",\"apiVersion\":\"v1\",\"data\":{\"a\":\"hunter2\"}}";

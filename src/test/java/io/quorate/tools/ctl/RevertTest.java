@@ -181,6 +181,22 @@ class RevertTest {
   }
 
   @Test
+  void neitherRestoresAReleasedLockNorDeletesAHeldOne() {
+    long first = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    long second = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    String released = "l/lock/" + Long.toHexString(first);
+    String held = "l/lock/" + Long.toHexString(second);
+    client.put(Put.of(released, "").withLease(first));
+    long then = put("l/config=good");
+    delete("l/");
+    client.put(Put.of(held, "").withLease(second));
+
+    assertThat(ok("revert l/ --prefix --exact --yes --rev=" + then).out())
+        .contains("key of a lock  " + released, "key of a lock  " + held, "Wrote 1 of 1 keys.");
+    assertThat(pairs("l/")).containsExactly("l/config=good", held + "=");
+  }
+
+  @Test
   void adaptsToTheLimitsOfTheClusterAndWritesNothingTwice() {
     put(
         IntStream.range(100, 300)

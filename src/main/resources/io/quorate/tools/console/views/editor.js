@@ -4,7 +4,7 @@ import { b64, shown, typed } from '/bytes.js';
 import { sentence, size } from '/format.js';
 import { Banner, Loaded } from '/ui.js';
 import { Difference, Lines } from '/views/value.js';
-import { Bypass, Permanent, ask } from '/writes.js';
+import { Bypass, ask } from '/writes.js';
 
 function Conflict({ lost: { seen, current }, ...secret }) {
   return html`
@@ -46,8 +46,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
     const text = form.current.elements.text.value;
     const key = bytes ?? typed(form.current.elements.key.value);
     const creates = modRevision === '0';
-    const dropsLease = lost && original.lease !== '0' && (lost.current?.lease ?? '0') === '0';
-    const body = { key: b64(key), modRevision, text };
+    const body = { key: b64(key), modRevision, text, lease: original?.lease ?? '0' };
     const preview = !creates
       && await post('preview', { ...body, reveal: secret.reveal, unfold: true })
         .then((diff) => ({ diff }), (error) => ({ error }));
@@ -61,8 +60,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
           The value of ${size(new Blob([text]).size)} is written only if the key${' '}
           ${creates ? 'does not exist' : `has not changed since revision ${modRevision}`}.
         </p>
-        <${Bypass} bytes=${key} />
-        ${dropsLease && html`<${Permanent} />`}`,
+        <${Bypass} bytes=${key} />`,
       action: creates ? 'Create' : 'Save',
       path: 'put',
       body,

@@ -5,7 +5,7 @@ import { moment, sentence, size } from '/format.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
-import { Bypass, Permanent, ask, mayWrite } from '/writes.js';
+import { Bypass, ask, mayWrite } from '/writes.js';
 
 function restore(change, newest) {
   const modRevision = newest.deleted ? '0' : newest.modRevision;
@@ -19,8 +19,7 @@ function restore(change, newest) {
           ? 'still does not exist'
           : `has not changed since revision ${modRevision}`}.
       </p>
-      <${Bypass} bytes=${raw(change.key)} />
-      ${change.lease !== '0' && newest.lease === '0' && html`<${Permanent} />`}`,
+      <${Bypass} bytes=${raw(change.key)} />`,
     action: 'Put back',
     path: 'restore',
     body: { key: change.key.b64, modRevision, revision: change.modRevision },

@@ -489,7 +489,7 @@ class PageIT {
   }
 
   @Test
-  void warnsBeforeALeasedKeyComesBackWithoutItsLease() {
+  void refusesToBringBackAKeyWhoseLeaseHasEnded() {
     long lease = LEASE + 1;
     await(client.leases().grant(lease, Duration.ofHours(1)));
     store.put(Put.of("/lock", "holder").withLease(lease));
@@ -497,16 +497,17 @@ class PageIT {
     tab.button("Edit").click();
     tab.button("Save").click();
     Locator dialog = tab.page.locator("dialog");
-    assertThat(dialog).not().containsText("expire");
     await(client.leases().revoke(lease));
     tab.answer("Save");
     tab.shows("Nothing was written");
     tab.button("Save").click();
-    assertThat(dialog).containsText("will no longer expire");
-    tab.answer("Cancel");
+    dialog.locator("button.primary").click();
+    assertThat(dialog).containsText("lease not found");
+    tab.answer("Close");
     tab.link("History").click();
     tab.button("Put back").click();
-    assertThat(dialog).containsText("will no longer expire");
+    dialog.locator("button.primary").click();
+    assertThat(dialog).containsText("lease not found");
   }
 
   @Test
