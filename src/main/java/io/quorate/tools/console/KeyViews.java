@@ -131,6 +131,9 @@ final class KeyViews {
     if (page.getCompactRevision() > 0) {
       json.integer("compactRevision", page.getCompactRevision());
     }
+    if (page.getUnsearched() > 0) {
+      json.integer("unsearched", page.getUnsearched());
+    }
     if (page.hasReach()) {
       json.integer("firstRevision", page.getReach().getFirstRevision())
           .labels("warnings", PastReads.omissions(page.getReach()));

@@ -41,7 +41,6 @@ final class HistoryWalk {
   private final Page page;
   private int probesMax = TXN_PROBES_MAX;
   private int requests;
-  private boolean hasGivenUp;
 
   private HistoryWalk(Calls calls, HistoryRequest request) {
     this.calls = calls;
@@ -65,7 +64,7 @@ final class HistoryWalk {
     return response
         .setHeader(header)
         .setNext(at >= oldest ? at : 0)
-        .setCompactRevision(oldest > 1 && !hasGivenUp ? oldest : 0)
+        .setCompactRevision(oldest > 1 && response.getUnsearched() == 0 ? oldest : 0)
         .build();
   }
 
@@ -99,7 +98,7 @@ final class HistoryWalk {
     long at = absent;
     for (int sent = 0; at > oldest; sent++) {
       if (sent == SEEK_REQUESTS_MAX) {
-        hasGivenUp = true;
+        response.setUnsearched(at);
         return 0;
       }
       requests++;

@@ -95,6 +95,13 @@ final class HistoryCommand {
     long oldest = page.hasReach() ? page.getReach().getFirstRevision() : page.getCompactRevision();
     if (isJson) {
       json.end(page.toBuilder().clearHeader().clearChanges().build());
+    } else if (page.getUnsearched() > 0) {
+      session
+          .err()
+          .line(
+              "The search has stopped after many revisions without the key. To go on, pass --rev="
+                  + page.getUnsearched()
+                  + ".");
     } else if (page.getNext() == 0 && oldest > 1) {
       session.err().line("The history before revision " + oldest + " is compacted.");
     } else if (left == limit) {

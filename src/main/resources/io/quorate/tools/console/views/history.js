@@ -57,6 +57,8 @@ function Change({ change, newest, from, to, link }) {
 
 function Changes({ page, newest, params, link, ...secret }) {
   const { changes, next, compactRevision, firstRevision = compactRevision, warnings = [] } = page;
+  const { unsearched } = page;
+  const older = next ?? unsearched;
   const { from = changes[1]?.modRevision ?? next, to = changes[0]?.modRevision } = params;
   const columns = ['From', 'To', 'Revision', 'Time', 'Change', '>Size'];
   const turn = (before) => hrefWith({ before, from: null, to: null });
@@ -72,12 +74,12 @@ function Changes({ page, newest, params, link, ...secret }) {
         </div>`
       : html`<${Empty} title="No changes are known" />`}
     <${Note}>
-      ${firstRevision
-        ? `History ends at revision ${firstRevision}.`
+      ${unsearched ? `Revisions up to ${unsearched} were not searched.`
+        : firstRevision ? `History ends at revision ${firstRevision}.`
         : 'History ends at the last compaction.'}
       ${warnings.map((line) => ` ${sentence(line)}`)}
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
-      ${next && html` <a href=${turn(next)}>Older changes</a>`}
+      ${older && html` <a href=${turn(older)}>Older changes</a>`}
     <//>
     ${from && to && html`
       <div class="bar"><h3>From revision ${from} to ${to}</h3></div>
