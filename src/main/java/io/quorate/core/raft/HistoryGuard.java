@@ -14,7 +14,7 @@ package io.quorate.core.raft;
 final class HistoryGuard {
   /**
    * A dispute ends after this many election timeouts. The leader may have compacted the entries
-   * that would decide it, and then sends a snapshot. Otherwise its next append renews the dispute.
+   * that would decide it, and then sends a snapshot. That, or its next append, renews the dispute.
    */
   static final int DISPUTE_TIMEOUTS = 20;
 
@@ -37,10 +37,14 @@ final class HistoryGuard {
   /** Whether to ignore {@code m}, which comes from the leader of the current term. */
   boolean disputes(Message.FromLeader m) {
     if (contradicts(m)) {
-      disputedTerm = m.term();
-      ticksLeft = disputeTicks;
+      dispute(m.term());
     }
     return m.term() == disputedTerm && ticksLeft > 0;
+  }
+
+  void dispute(long term) {
+    disputedTerm = term;
+    ticksLeft = disputeTicks;
   }
 
   private boolean contradicts(Message.FromLeader m) {

@@ -136,6 +136,13 @@ public final class RaftCore {
         || (leadsItsTerm && other.lastIndex() > log.last());
   }
 
+  /** The owner has found that the sender of {@code m} lacks entries that are applied here. */
+  public void dispute(Message.FromLeader m) {
+    if (m.term() >= term) {
+      history.dispute(m.term());
+    }
+  }
+
   /** Handles a snapshot whose content the owner has received completely. */
   public SnapshotUse receiveSnapshot(Message.InstallSnapshot m) {
     if (canRewind(m.meta()) && leader == m.from()) {

@@ -99,6 +99,7 @@ public final class StateMachine {
   private long appliedIndex;
   private long appliedTerm;
   private long appliedDigest;
+  private AppliedTerms terms;
   // Includes what the entry at hand has written so far.
   private final Digest digest;
   private EntryInProgress entry = NO_ENTRY;
@@ -121,6 +122,8 @@ public final class StateMachine {
     this.appliedIndex = meta.appliedIndex();
     this.appliedTerm = meta.appliedTerm();
     this.appliedDigest = meta.digest();
+    this.terms =
+        AppliedTerms.ofRow(disk.get(SystemTable.META, AppliedTerms.KEY).orElse(Bytes.EMPTY), meta);
     this.digest = new Digest(meta.digest());
     this.backendApplier = new BackendApplier(store, leases, limits, digest, () -> entry);
     this.alarms = new AlarmTable(disk, store);
@@ -156,6 +159,7 @@ public final class StateMachine {
       empty.putTable(SystemTable.MEMBER, Bytes.ofLong(member.id()), member.encode());
     }
     VersionTable.clear(empty);
+    empty.putTable(SystemTable.META, AppliedTerms.KEY, null);
     MemberTable.setIncarnation(empty, incarnation);
     return empty.switchMemtable();
   }
@@ -209,6 +213,7 @@ public final class StateMachine {
       long index, long term, CommandCodec.DecodedCommand decoded, @Nullable PairMeter meter) {
     begin(new EntryInProgress(index, term, decoded.proposalId(), decoded.client(), meter));
     digest.add(decoded.checksum());
+    setTerms(terms.withCommand(index, decoded.checksum()));
     try {
       decoded.requester().checkRoot(auth.state());
       paused = accept(decoded.command());
@@ -248,6 +253,17 @@ public final class StateMachine {
     entry = next;
     digest.add(next.index);
     digest.add(next.term);
+    if (next.term != appliedTerm) {
+      setTerms(terms.withTerm(next.index, next.term));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Most entries leave the instance as it is.
+  private void setTerms(AppliedTerms next) {
+    if (next != terms) {
+      terms = next;
+      store.putTable(SystemTable.META, AppliedTerms.KEY, next.encode());
+    }
   }
 
   private Applied refused(EtcdException error) {
@@ -386,6 +402,11 @@ public final class StateMachine {
   /** The ids of the members that were removed. */
   public List<Long> removedMembers() {
     return members.removed();
+  }
+
+  /** How the latest terms began. */
+  public AppliedTerms terms() {
+    return terms;
   }
 
   /** The {@link Incarnation} of the cluster. */

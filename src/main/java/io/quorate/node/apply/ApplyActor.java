@@ -391,7 +391,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
                 machine.versions(),
                 machine.hasTimes(),
                 machine.countedBytes(),
-                machine.appliedIndex()));
+                machine.appliedIndex(),
+                machine.terms()));
   }
 
   private Behavior<Command> onInstall(Install install) {

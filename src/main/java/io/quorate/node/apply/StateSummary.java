@@ -2,6 +2,7 @@ package io.quorate.node.apply;
 
 import io.quorate.base.Incarnation;
 import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.ClusterVersions;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.List;
  * @param hasTimes whether revisions get a time
  * @param countedBytes the bytes that count towards the quota
  * @param appliedIndex the applied index
+ * @param terms how the latest terms up to there began
  */
 public record StateSummary(
     List<ClusterMember> members,
@@ -26,7 +28,8 @@ public record StateSummary(
     ClusterVersions versions,
     boolean hasTimes,
     long countedBytes,
-    long appliedIndex) {
+    long appliedIndex,
+    AppliedTerms terms) {
   /**
    * The raised alarms.
    *
@@ -54,6 +57,14 @@ public record StateSummary(
   /** The same summary with other members, and the incarnation of their cluster. */
   public StateSummary withCluster(List<ClusterMember> others, long theirIncarnation) {
     return new StateSummary(
-        others, removed, theirIncarnation, raised, versions, hasTimes, countedBytes, appliedIndex);
+        others,
+        removed,
+        theirIncarnation,
+        raised,
+        versions,
+        hasTimes,
+        countedBytes,
+        appliedIndex,
+        terms);
   }
 }

@@ -10,6 +10,8 @@ import io.quorate.core.raft.LogPosition;
 import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.quorum.Quorum;
 import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.AppliedTerms;
+import io.quorate.node.apply.StateSummary;
 import io.quorate.node.members.NodeCluster;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.raft.MemberState;
@@ -34,7 +36,8 @@ import org.slf4j.Logger;
  * <p>The member sends the position of its log and the digest of its applied entries to the voters.
  * Each performs a linearizable read, and then has all that the cluster has committed. So one voter
  * that lacks entries of this member ends it. A different digest may also be the fault of the voter,
- * so the {@link CorruptionChecker} asks for a majority.
+ * so the {@link CorruptionChecker} asks for a majority. If the voter has neither those entries nor
+ * their digest any more, the {@link AppliedTerms} decide.
  *
  * <p>A member that starts with a log serves only after the leader or a quorum has confirmed a
  * digest that covers this log. A member also asks while it has no leader, since that is how it
@@ -74,13 +77,17 @@ public final class HistoryCheck {
     }
   }
 
-  /** The history of a member; {@code digest} is that of its entries up to {@code applied}. */
-  private record Question(long incarnation, LogPosition log, long applied, long digest) {
+  /**
+   * The history of a member; {@code digest} and {@code terms} are those of its entries up to {@code
+   * applied}.
+   */
+  private record Question(
+      long incarnation, LogPosition log, long applied, long digest, AppliedTerms terms) {
     Bytes encode() {
       ByteWriter out = new ByteWriter(7 * Long.BYTES).putLong(incarnation);
       out.putLong(log.lastIndex()).putLong(log.lastTerm());
       out.putLong(log.commit()).putLong(log.commitTerm());
-      return out.putLong(applied).putLong(digest).toBytes();
+      return out.putLong(applied).putLong(digest).toBytes().concat(terms.encode());
     }
 
     static Question decode(Bytes bytes) {
@@ -89,7 +96,8 @@ public final class HistoryCheck {
           in.getLong(),
           new LogPosition(in.getLong(), in.getLong(), in.getLong(), in.getLong()),
           in.getLong(),
-          in.getLong());
+          in.getLong(),
+          AppliedTerms.decode(in));
     }
   }
 
@@ -175,10 +183,12 @@ public final class HistoryCheck {
     if (isConfirmed(own) && attempt().complete(true)) {
       return;
     }
-    long applied = corruption.digests().newest();
+    StateSummary summary = state.summary();
+    long applied = summary.appliedIndex();
     Long digest = corruption.digests().at(applied);
     if (digest != null) {
-      Question question = new Question(state.summary().incarnation(), own.log(), applied, digest);
+      Question question =
+          new Question(summary.incarnation(), own.log(), applied, digest, summary.terms().last());
       Set<Long> voters = new TreeSet<>(own.members().voters());
       voters.addAll(own.members().outgoing());
       voters.remove(state.memberId());
@@ -254,7 +264,8 @@ public final class HistoryCheck {
 
   private Answer compare(Question question, boolean lacks) {
     // A cluster that was bootstrapped again must not end the member that has the data.
-    if (question.incarnation() != state.summary().incarnation()) {
+    StateSummary own = state.summary();
+    if (question.incarnation() != own.incarnation()) {
       return Answer.UNKNOWN;
     }
     if (lacks) {
@@ -262,7 +273,9 @@ public final class HistoryCheck {
     }
     Long digest = corruption.digests().at(question.applied());
     if (digest == null) {
-      return Answer.UNKNOWN;
+      return own.terms().contradicts(own.appliedIndex(), question.terms(), question.applied())
+          ? Answer.LACKS
+          : Answer.UNKNOWN;
     }
     return digest == question.digest() ? Answer.AGREES : Answer.DIFFERS;
   }

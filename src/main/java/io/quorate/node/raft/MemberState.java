@@ -3,6 +3,7 @@ package io.quorate.node.raft;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.ClusterVersions;
 import io.quorate.core.statemachine.StateMachine;
@@ -56,7 +57,8 @@ public final class MemberState {
             ClusterVersions.INITIAL,
             false,
             0,
-            appliedIndex);
+            appliedIndex,
+            AppliedTerms.NONE);
   }
 
   /** The id of the cluster. */
@@ -72,6 +74,12 @@ public final class MemberState {
   /** A summary of the applied state, as of the last batch. */
   public StateSummary summary() {
     return summary;
+  }
+
+  /** Whether a store with {@code terms} at {@code index} lacks entries that are applied here. */
+  public boolean isContradictedBy(AppliedTerms terms, long index) {
+    StateSummary own = summary;
+    return terms.contradicts(index, own.terms(), own.appliedIndex());
   }
 
   /** The members, learners included. */

@@ -76,8 +76,9 @@ public sealed interface RaftCommand {
    *
    * @param message the message of the leader's core
    * @param content the content, which must be installed or closed
+   * @param contradicts whether its history lacks entries that this member has applied
    */
-  record SnapshotArrived(Message.InstallSnapshot message, StoreImport content)
+  record SnapshotArrived(Message.InstallSnapshot message, StoreImport content, boolean contradicts)
       implements RaftCommand {}
 
   /** The store contains the snapshot at {@code index}, durably. */

@@ -296,6 +296,9 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
   private Behavior<RaftCommand> onSnapshotArrived(RaftCommand.SnapshotArrived message) {
     SnapshotMeta meta = message.message().meta();
     snapshots.arrived(meta.index(), message.content());
+    if (message.contradicts()) {
+      raft.dispute(message.message());
+    }
     switch (raft.receiveSnapshot(message.message())) {
       case REPAIR -> snapshots.repair(meta);
       case DISCARD -> snapshots.drop(meta.index());

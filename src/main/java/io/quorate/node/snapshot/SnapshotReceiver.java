@@ -245,6 +245,18 @@ public final class SnapshotReceiver {
       return state.status().term() > header.message().term();
     }
 
+    private boolean contradicts(StoreImport received) {
+      long index = header.message().meta().index();
+      boolean contradicts = state.isContradictedBy(received.terms(), index);
+      if (contradicts) {
+        LOG.atError()
+            .addKeyValue("sender-id", Long.toHexString(header.message().from()))
+            .addKeyValue("snapshot-index", index)
+            .log("refusing a snapshot that lacks writes of this member");
+      }
+      return contradicts;
+    }
+
     /** Ends the transfer; throws unless the snapshot is complete. */
     synchronized Bytes end(@Nullable Throwable failure) {
       StoreImport received = content;
@@ -256,7 +268,8 @@ public final class SnapshotReceiver {
               .log("received a snapshot");
           store.room().completed();
           store.onReceived().run();
-          raft.tell(new RaftCommand.SnapshotArrived(header.message(), received));
+          raft.tell(
+              new RaftCommand.SnapshotArrived(header.message(), received, contradicts(received)));
           return Bytes.EMPTY;
         }
         if (received != null) {

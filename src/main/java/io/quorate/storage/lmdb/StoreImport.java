@@ -7,6 +7,7 @@ import io.quorate.base.Heap;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.storage.sort.RowSorter;
 import java.io.IOException;
@@ -66,6 +67,7 @@ public final class StoreImport implements AutoCloseable {
   private long rows;
   private long countedBytes;
   private long totalBytes;
+  private Bytes terms = Bytes.EMPTY;
   private @Nullable StoreMeta meta;
   private RowSorter.@Nullable SortedRows sorted;
   private State state = State.OPEN;
@@ -183,9 +185,16 @@ public final class StoreImport implements AutoCloseable {
           meta = StoreMeta.decode(entry.value());
         } else if (table == SystemTable.META && entry.key().equals(MetaRows.DISK_BYTES)) {
           totalBytes = entry.value().longAt(0);
+        } else if (table == SystemTable.META && entry.key().equals(AppliedTerms.KEY)) {
+          terms = entry.value();
         }
       }
     });
+  }
+
+  /** How the latest terms of the finished store began. */
+  public synchronized AppliedTerms terms() {
+    return AppliedTerms.ofRow(terms, Objects.requireNonNull(meta));
   }
 
   /**

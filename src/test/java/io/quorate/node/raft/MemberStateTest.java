@@ -3,6 +3,7 @@ package io.quorate.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterVersions;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.apply.StateSummary;
@@ -23,7 +24,8 @@ class MemberStateTest {
             ClusterVersions.INITIAL,
             false,
             StateMachine.EMPTY_STORE_BYTES + storedBytes,
-            0));
+            0,
+            AppliedTerms.NONE));
     return state.isBlank();
   }
 

@@ -314,7 +314,7 @@ class RaftActorTest {
         StoreImport content = store.imports().begin()) {
       Message.InstallSnapshot snapshot =
           new Message.InstallSnapshot(2, 1, 2, new SnapshotMeta(9, 2, THREE));
-      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content));
+      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content, false));
       assertThat(apply.receiveMessage(WaitLimit.MAX)).isEqualTo(new ApplyActor.Install(content));
       assertThat(term()).isEqualTo(2);
       assertThat(world.sent).isEmpty();
@@ -334,7 +334,7 @@ class RaftActorTest {
           new Message.InstallSnapshot(2, 1, 2, new SnapshotMeta(9, 2, THREE));
       StoreImport content = store.imports().begin();
       assertThat(files()).isGreaterThan(before);
-      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content));
+      raft.tell(new RaftCommand.SnapshotArrived(snapshot, content, false));
       await().until(() -> files() == before);
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.ClusterVersions;
 import io.quorate.core.statemachine.CommandResponse;
@@ -129,7 +130,8 @@ class NoSpaceAlarmActorTest {
         ClusterVersions.INITIAL,
         false,
         countedBytes,
-        1);
+        1,
+        AppliedTerms.NONE);
   }
 
   /** Lets the actor do {@code count} checks. */

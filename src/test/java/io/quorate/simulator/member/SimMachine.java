@@ -80,8 +80,13 @@ public class SimMachine {
 
   /** Replaces the disk by an empty one, while the process is down. */
   public void wipe() {
+    replaceDisk(new SimDisk(world));
+  }
+
+  /** Replaces the disk, while the process is down. */
+  public void replaceDisk(SimDisk other) {
     disk.close();
-    disk = new SimDisk(world);
+    disk = other;
   }
 
   /** The Raft core of the process, if the machine observes it. */

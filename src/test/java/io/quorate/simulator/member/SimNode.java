@@ -287,8 +287,7 @@ public final class SimNode extends SimMachine {
   /** Crashes the member, and gives it an earlier {@linkplain SimDisk#copy copy} of its disk. */
   public void rollBack(SimDisk copy) {
     crash();
-    disk.close();
-    disk = copy;
+    replaceDisk(copy);
   }
 
   @Override

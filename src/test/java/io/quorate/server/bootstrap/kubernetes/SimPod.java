@@ -14,6 +14,7 @@ import io.quorate.base.Incarnation;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.RoleKind;
+import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.ClusterVersions;
 import io.quorate.core.statemachine.CommandResponse;
@@ -340,7 +341,8 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
             ClusterVersions.INITIAL,
             false,
             StateMachine.EMPTY_STORE_BYTES,
-            0));
+            0,
+            AppliedTerms.NONE));
     state.update(
         new RaftStatus(
             leader.equals(Optional.of(this)) ? RoleKind.LEADER : RoleKind.FOLLOWER,
