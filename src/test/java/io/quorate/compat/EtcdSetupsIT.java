@@ -1,6 +1,7 @@
 package io.quorate.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.server.ReleasedData;
 import io.quorate.testkit.EtcdClient;
@@ -114,9 +115,9 @@ class EtcdSetupsIT {
     script("etcdctl put old v");
     server.terminate();
     script("find $NAME.etcd -type f | sort | xargs cksum > before");
-    start("./quorate serve", "--data-dir=").kill();
-    assertThat(member.logFile()).content().contains("ignoring the default data directory of etcd");
-    script("find $NAME.etcd -type f | sort | xargs cksum | cmp before; rm -r $NAME.quorate");
+    assertThatThrownBy(() -> start("./quorate serve", "--data-dir="))
+        .hasMessageContaining(".etcd has data");
+    script("find $NAME.etcd -type f | sort | xargs cksum | cmp before; test ! -e $NAME.quorate");
     server = start("./etcd", "--data-dir=");
     script("etcdctl put new v; test ! -e $NAME.quorate");
     server.kill();

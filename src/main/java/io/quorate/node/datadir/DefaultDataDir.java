@@ -44,9 +44,11 @@ public record DefaultDataDir(Path ofQuorate, Path ofEtcd, boolean asEtcd) {
   /** Whether {@code NAME.etcd} has data that {@link #path} does not lead to. */
   public boolean ignoresData() {
     return !path().equals(ofEtcd)
+        && Files.exists(ofEtcd)
         && hasMember(ofEtcd)
         && !linksTo(ofEtcd, ofQuorate)
-        && !isUnused(ofEtcd);
+        && !isUnused(ofEtcd)
+        && !(isClosed(ofEtcd) && new RestoredTwin(ofQuorate).isInPlace());
   }
 
   /** Whether both directories have a copy of a restore that no member has used. */

@@ -203,10 +203,9 @@ public final class ConfigResolver {
               + " delete it, or pass --data-dir to use it");
     }
     if (dir.ignoresData()) {
-      LOG.atWarn()
-          .addKeyValue("data-dir", dir.path())
-          .addKeyValue("ignored", dir.ofEtcd())
-          .log("ignoring the default data directory of etcd; pass --data-dir to use it");
+      throw ConfigException.start(
+          "%s has data, which the default directory %s would hide: choose one with --data-dir"
+              .formatted(dir.ofEtcd(), dir.path()));
     }
     return dir.path().normalize();
   }

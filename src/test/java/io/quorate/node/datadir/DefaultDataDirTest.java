@@ -37,12 +37,12 @@ class DefaultDataDirTest {
     "false, n.etcd/member, n.quorate, true"
   })
   void dependsOnTheProgramAndOnWhatExists(
-      boolean asEtcd, String existing, String chosen, boolean warns) throws IOException {
+      boolean asEtcd, String existing, String chosen, boolean isRefused) throws IOException {
     for (String path : existing.split(" ")) {
       Files.createDirectories(dir.resolve(path));
     }
     assertThat(called(asEtcd).path()).isEqualTo(dir.resolve(chosen));
-    assertThat(called(asEtcd).ignoresData()).isEqualTo(warns);
+    assertThat(called(asEtcd).ignoresData()).isEqualTo(isRefused);
     assertThat(called(asEtcd).hasStaleLink()).isFalse();
   }
 

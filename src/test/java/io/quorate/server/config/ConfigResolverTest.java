@@ -9,12 +9,14 @@ import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings.Elections;
 import io.quorate.node.config.NodeSettings.Membership;
 import io.quorate.node.config.NodeSettings.Timing;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -415,5 +417,18 @@ public class ConfigResolverTest {
             "--initial-cluster=m=" + listed);
     config.checkInitialCluster();
     assertThat(EtcdUrl.join(config.bootstrap().initialCluster().get("m"))).isEqualTo(listed);
+  }
+
+  /** etcd has no such check. */
+  @Test
+  void hidesNoDataInTheDefaultDirectoryOfEtcd(@TempDir Path dir) throws Exception {
+    ConfigResolver resolver = new ConfigResolver(CommandLine.parse(List.of()).values(), false, dir);
+    Files.createDirectories(dir.resolve("default.etcd/member"));
+    assertThatThrownBy(resolver::resolve).hasMessageContaining("default.etcd has data");
+    Files.createDirectories(dir.resolve("default.quorate/member"));
+    assertThatThrownBy(resolver::resolve).hasMessageContaining("default.etcd has data");
+    CommandLine chosen = CommandLine.parse(List.of("--data-dir=default.quorate"));
+    assertThat(new ConfigResolver(chosen.values(), false, dir).resolve().dataDir())
+        .isEqualTo(dir.resolve("default.quorate"));
   }
 }
