@@ -80,18 +80,23 @@ public final class TakeoverDir implements AutoCloseable {
         obstacles.accept(target + " is left from an earlier takeover: move it away");
       }
     }
-    for (Path dir : OF_ETCD.stream().map(member::resolve).filter(Files::exists).toList()) {
-      if (Files.isSymbolicLink(dir)
-          || !Files.getFileStore(dir).equals(Files.getFileStore(member))) {
-        obstacles.accept(dir + " is a link or a mount point: for a separate disk, use --wal-dir");
+    List<Path> moved = OF_ETCD.stream().map(member::resolve).filter(Files::exists).toList();
+    changed.addAll(moved);
+    for (Path dir : changed) {
+      if (Files.exists(dir) && !Files.isWritable(dir)) {
+        obstacles.accept(dir + " is not writable: run as the user that runs etcd");
+        return;
       }
-      changed.add(dir);
     }
-    changed.stream()
-        .filter(dir -> Files.exists(dir) && !Files.isWritable(dir))
-        .findFirst()
-        .ifPresent(
-            dir -> obstacles.accept(dir + " is not writable: run as the user that runs etcd"));
+    for (Path dir : moved) {
+      Optional<String> why =
+          Files.isSymbolicLink(dir) ? Optional.of("it is a link") : FileTrees.whyImmovable(dir);
+      why.ifPresent(reason ->
+          obstacles.accept(
+              ("%s cannot be moved (%s): copy the data directory to a volume, without links or"
+                      + " mount points inside; for a separate disk, use --wal-dir")
+                  .formatted(dir, reason)));
+    }
   }
 
   /** The size of the converted store, complete or not. */
