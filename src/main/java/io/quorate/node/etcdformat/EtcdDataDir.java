@@ -3,7 +3,6 @@ package io.quorate.node.etcdformat;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.StoreSource;
@@ -19,32 +18,24 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
  * The data directory of a stopped member of etcd 3.5, 3.6 or 3.7, as the source of a member's
- * store: its store, and the committed entries of its log that the store does not contain.
+ * store: its store, and all entries of its log that the store does not contain. An entry that the
+ * member does not know to be committed may still have been acknowledged.
  *
  * @param path the data directory
  * @param walDir the directory of the log, if etcd ran with {@code --wal-dir}
- * @param warnings receives lines for the user
  */
-public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> warnings)
-    implements StoreSource {
+public record EtcdDataDir(Path path, Optional<Path> walDir) implements StoreSource {
 
   @Override
   public Opened open(Progress progress) throws IOException {
-    OpenDir dir = openFiles(false);
-    long imported = Math.max(dir.applied().index(), dir.committed());
-    if (dir.log().lastIndex() > imported) {
-      warnings.accept(
-          StoppedStore.leftOut(
-              imported + 1, dir.log().lastIndex(), MemberIdentity.hex(dir.log().member())));
-    }
-    return dir;
+    return openFiles(false);
   }
 
   /**
@@ -137,14 +128,12 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       return ENTRY_GROWTH * log.unappliedBytes();
     }
 
-    /** The last entry that is certainly committed. */
-    long committed() {
-      return log.committed(
-          membership.members().stream()
-              .filter(member -> !member.learner())
-              .map(ClusterMember::id)
-              .toList()
-              .equals(List.of(log.member())));
+    /** Entries of an earlier term may remain behind a snapshot that a leader has sent. */
+    EtcdState.LogEnd last() {
+      return Collections.max(
+          List.of(
+              new EtcdState.LogEnd(applied.term(), applied.index()),
+              new EtcdState.LogEnd(log.lastTerm(), log.lastIndex())));
     }
 
     @Override
@@ -160,18 +149,18 @@ public record EtcdDataDir(Path path, Optional<Path> walDir, Consumer<String> war
       try (SnapshotFile whole = SnapshotFile.open(db)) {
         digest = whole.digest(false, read -> progress.copied(read, 2 * bytes));
       }
-      build(dir, committed(), read -> progress.copied(bytes + read, 2 * bytes));
-      return new ByteWriter(64).putRaw(digest).putLong(committed()).toBytes();
+      build(dir, read -> progress.copied(bytes + read, 2 * bytes));
+      return new ByteWriter(64).putRaw(digest).putLong(last().index()).toBytes();
     }
 
-    /** Writes the store with the entries up to {@code index} to {@code dir}. */
-    void build(Path dir, long index, LongConsumer progress) throws IOException {
+    /** Writes the store with all entries of the log to {@code dir}. */
+    void build(Path dir, LongConsumer progress) throws IOException {
       try {
         BackendImport.write(store, dir, progress);
         try (StoppedStore target = StoppedStore.open(dir)) {
           boolean hasSameRules =
               BackendImport.clusterVersionIn(store).equals(ClusterVersion.SUPPORTED.withPatch());
-          log.replay(index, new LogReplay(target, hasSameRules)::apply);
+          log.replay(last().index(), new LogReplay(target, hasSameRules)::apply);
           target.checkpoint();
         }
       } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {

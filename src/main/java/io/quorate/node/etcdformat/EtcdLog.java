@@ -209,16 +209,6 @@ final class EtcdLog implements AutoCloseable {
     membersChange |= !entry.normal() && entry.index() > applied;
   }
 
-  /**
-   * The last entry that is certainly committed.
-   *
-   * @param alone whether the member had the only vote before these entries; then it commits all of
-   *     its log at its next start
-   */
-  long committed(boolean alone) {
-    return alone && !membersChange ? lastIndex : Math.min(committed, lastIndex);
-  }
-
   /** The last entry, committed or not; 0 if there is none. */
   long lastIndex() {
     return lastIndex;

@@ -14,7 +14,6 @@ import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +54,7 @@ public final class EtcdMember implements AutoCloseable {
       Path dataDir, Optional<Path> walDir, boolean isAlone, boolean isLive) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return new EtcdMember(new EtcdDataDir(dataDir, walDir, warning -> {}), isAlone, isLive);
+        return new EtcdMember(new EtcdDataDir(dataDir, walDir), isAlone, isLive);
       } catch (IOException e) {
         if (!isLive || attempt == LIVE_ATTEMPTS_MAX) {
           throw e;
@@ -154,12 +153,7 @@ public final class EtcdMember implements AutoCloseable {
                 new IOException(
                     "this member was removed from the cluster, or has not joined it yet: move"
                         + " its data directory away, and add it after the takeover"));
-    // Entries of an earlier term may remain behind a snapshot that a leader has sent.
-    EtcdState.LogEnd last =
-        Collections.max(
-            List.of(
-                new EtcdState.LogEnd(files.applied().term(), files.applied().index()),
-                new EtcdState.LogEnd(log.lastTerm(), log.lastIndex())));
+    EtcdState.LogEnd last = files.last();
     BoltCursor rows = files.store().bucket("key");
     long revision =
         Math.max(
@@ -193,7 +187,7 @@ public final class EtcdMember implements AutoCloseable {
    * @param progress gets the number of bytes copied so far
    */
   public void writeTo(Path dir, LongConsumer progress) throws IOException {
-    files.build(dir, state.last().index(), progress);
+    files.build(dir, progress);
   }
 
   /**

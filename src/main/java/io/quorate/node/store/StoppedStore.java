@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +69,22 @@ public final class StoppedStore implements AutoCloseable {
    * @throws IOException if the log is damaged, or another process uses it
    */
   public void catchUp(Path journal) throws IOException {
+    applyLog(journal, log -> log.committedIndex(machine.membership()));
+  }
+
+  /**
+   * Like {@link #catchUp(Path)}, but also applies the entries that may not be committed. Only for a
+   * copy of the store, with which the member never returns to its cluster.
+   */
+  public void applyWholeLog(Path journal) throws IOException {
+    applyLog(journal, StoppedLog::lastIndex);
+  }
+
+  private void applyLog(Path journal, ToLongFunction<StoppedLog> end) throws IOException {
     try (StoppedLog log = StoppedLog.open(journal)) {
-      long committed = log.committedIndex(machine.membership());
-      while (machine.appliedIndex() < committed) {
-        for (LogEntry entry : log.read(machine.appliedIndex() + 1, committed, READ_BYTES)) {
+      long last = end.applyAsLong(log);
+      while (machine.appliedIndex() < last) {
+        for (LogEntry entry : log.read(machine.appliedIndex() + 1, last, READ_BYTES)) {
           applyingIndex = entry.index();
           apply(state -> EntryApplier.apply(state, entry, proposal -> null));
         }
@@ -88,14 +101,6 @@ public final class StoppedStore implements AutoCloseable {
   /** The entry that {@link #catchUp(Path)} began to apply last; 0 before the first one. */
   public long applyingIndex() {
     return applyingIndex;
-  }
-
-  /** The warning for entries at the end of the log of {@code member} that are not applied. */
-  public static String leftOut(long first, long last, String member) {
-    return ("entries %d to %d are omitted, since member %s does not know whether they are"
-                + " committed")
-            .formatted(first, last, member)
-        + "; they may be acknowledged writes, so prefer a snapshot of the cluster";
   }
 
   /** The last applied entry. */

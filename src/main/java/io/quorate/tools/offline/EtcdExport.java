@@ -9,6 +9,7 @@ import io.quorate.node.etcdformat.BackendExport;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.SteadyOutput;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.CorruptStoreException;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
-import java.util.function.Consumer;
 
 /**
  * Writes a snapshot file that {@code etcdutl snapshot restore} takes, from a snapshot file in
@@ -56,10 +56,9 @@ public final class EtcdExport {
   /**
    * Writes the file. Blocks.
    *
-   * @param warnings receives lines for the user
    * @throws DataDirException with the reason in one line; there is no new file then
    */
-  public void run(Consumer<String> warnings) throws DataDirException {
+  public void run() throws DataDirException {
     if (Files.exists(file)) {
       throw new DataDirException(file + " already exists");
     }
@@ -69,7 +68,7 @@ public final class EtcdExport {
             "the export is written to " + part() + " first, which is its source: rename one");
       }
       if (Files.isDirectory(source)) {
-        exportMember(warnings);
+        exportMember();
       } else {
         exportSnapshot();
       }
@@ -82,11 +81,16 @@ public final class EtcdExport {
     }
   }
 
-  private void exportMember(Consumer<String> warnings) throws IOException, DataDirException {
+  private void exportMember() throws IOException, DataDirException {
+    Path scratch =
+        Files.createTempDirectory(
+            file.toAbsolutePath().resolveSibling(""), file.getFileName() + DurableFile.PART);
     try (MemberFiles member = MemberFiles.open(source);
-        StoppedStore store = member.openCaughtUp(warnings);
+        StoppedStore store = member.openWithWholeLog(scratch);
         DiskView disk = store.openView()) {
       write(disk, 0);
+    } finally {
+      FileTrees.delete(scratch);
     }
   }
 

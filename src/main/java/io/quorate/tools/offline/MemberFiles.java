@@ -8,15 +8,16 @@ import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
 import io.quorate.platform.files.DiskFullException;
+import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The data directory of a stopped member, locked so that it does not start meanwhile. Not
@@ -66,36 +67,50 @@ public final class MemberFiles implements AutoCloseable {
   }
 
   /**
-   * Opens the store with all that the member would have applied after a start: applies the log to
-   * it.
+   * Opens a store with every entry of the log. Those that the member does not know to be committed
+   * may have been acknowledged, but may also be replaced if it returns to its cluster. So they are
+   * applied to a copy of its store.
    *
-   * @param warnings receives a line if entries of the log are left out
+   * @param scratch an empty directory for that copy
    * @throws DataDirException with one line if the log or the store is damaged, or if they do not
    *     belong together
    */
-  public StoppedStore openCaughtUp(Consumer<String> warnings) throws DataDirException {
+  public StoppedStore openWithWholeLog(Path scratch) throws DataDirException {
     try {
       if (Quarantine.isIn(dir.store())) {
         throw new IOException(
             "the store is damaged, and is waiting for a snapshot from another member");
       }
       long last = lastEntryToApply();
-      StoppedStore store = StoppedStore.open(dir.store());
-      try {
-        if (last > store.appliedIndex()) {
-          store.catchUp(log());
+      long committed;
+      try (StoppedStore own = StoppedStore.open(dir.store())) {
+        if (last > own.appliedIndex()) {
+          own.catchUp(log());
         }
-        if (last > store.appliedIndex()) {
-          warnings.accept(StoppedStore.leftOut(store.appliedIndex() + 1, last, memberId()));
-        }
-        return store;
-      } catch (IOException | DataDirException | RuntimeException e) {
-        store.close();
-        throw e;
+        committed = own.appliedIndex();
       }
+      return last > committed ? openCopyWithWholeLog(scratch) : StoppedStore.open(dir.store());
     } catch (IOException e) {
       throw new DataDirException(
           "cannot read data directory " + dir.root() + ": " + e.getMessage());
+    }
+  }
+
+  private StoppedStore openCopyWithWholeLog(Path scratch) throws IOException, DataDirException {
+    try {
+      Volume.of(scratch).checkRoom(Files.size(storeFile()));
+      Files.copy(storeFile(), LmdbStore.createFirst(scratch));
+    } catch (IOException e) {
+      throw new DataDirException(
+          "cannot copy the store to " + scratch + ": " + FileErrors.reason(e));
+    }
+    StoppedStore copy = StoppedStore.open(scratch);
+    try {
+      copy.applyWholeLog(log());
+      return copy;
+    } catch (IOException | DataDirException | RuntimeException e) {
+      copy.close();
+      throw e;
     }
   }
 

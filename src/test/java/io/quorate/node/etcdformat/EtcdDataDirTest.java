@@ -100,10 +100,9 @@ class EtcdDataDirTest {
   }
 
   @TempDir Path dir;
-  private final List<String> warnings = new ArrayList<>();
 
   private StoreSource.Opened open(Path root) throws IOException {
-    return new EtcdDataDir(root, Optional.empty(), warnings::add).open(IGNORED);
+    return new EtcdDataDir(root, Optional.empty()).open(IGNORED);
   }
 
   private Path unpack(String name) throws IOException {
@@ -133,7 +132,6 @@ class EtcdDataDirTest {
     try (LmdbStore store = imported(unpack(name));
         DiskView disk = store.openView()) {
       StoreMeta meta = store.meta();
-      assertThat(warnings).isEmpty();
       assertThat(meta.revision()).isEqualTo(12);
       assertThat(meta.compacted()).isEqualTo(5);
       StoreView view =
@@ -230,12 +228,25 @@ class EtcdDataDirTest {
   }
 
   @Test
-  void warnsOfEntriesThatMayBeCommitted() throws Exception {
+  void keepsEntriesThatMayBeCommitted() throws Exception {
     Path root = new EtcdDirs(1, 1, 2, 3).entry(2, put()).commit(2).entry(3, put()).write(dir);
     try (LmdbStore store = imported(root)) {
-      assertThat(store.meta().revision()).isEqualTo(2);
+      assertThat(store.meta().revision()).isEqualTo(3);
     }
-    assertThat(warnings).singleElement().asString().startsWith("entries 3 to 3 are omitted");
+  }
+
+  @Test
+  void omitsEntriesThatTheSnapshotOfALaterLeaderHasReplaced() throws Exception {
+    EtcdDirs etcd =
+        new EtcdDirs(1, 1, 2, 3)
+            .entry(2, put())
+            .entry(3, put())
+            .snapshot(2)
+            .row("meta", Bytes.utf8("consistent_index"), Bytes.ofLong(2))
+            .row("meta", Bytes.utf8("term"), Bytes.ofLong(2));
+    try (LmdbStore store = imported(etcd.write(dir))) {
+      assertThat(store.meta().revision()).isEqualTo(1);
+    }
   }
 
   @Test

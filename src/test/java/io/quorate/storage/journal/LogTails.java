@@ -21,11 +21,10 @@ public final class LogTails {
    *
    * @return that entry
    */
-  public static LogEntry appendUncommitted(Path dir) throws IOException {
+  public static LogEntry appendUncommitted(Path dir, Bytes data) throws IOException {
     LogContent content = LogFiles.open(dir).content(0);
     long last = content.lastIndex();
-    LogEntry entry =
-        new LogEntry(content.termAt(last) + 1, last + 1, LogEntry.Kind.NORMAL, Bytes.EMPTY);
+    LogEntry entry = new LogEntry(content.termAt(last) + 1, last + 1, LogEntry.Kind.NORMAL, data);
     JournalSettings settings =
         JournalSettings.of(
             ConfigFactory.defaultReference()

@@ -2,10 +2,14 @@ package io.quorate.tools.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.client.Client;
+import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.StateMachine;
+import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.node.datadir.DataDir;
@@ -353,7 +357,9 @@ class OfflineToolsTest extends UtlFixture {
     try (TestMember member = start("default")) {
       put(member, "a");
     }
-    return LogTails.appendUncommitted(dir.resolve("member/journal"));
+    KvOp put = new KvOp.Put(Bytes.utf8("last"), Bytes.utf8("v"), 0, false, false, false);
+    return LogTails.appendUncommitted(
+        dir.resolve("member/journal"), CommandCodec.encode(1, new StateMachineCommand.Write(put)));
   }
 
   @Test
@@ -366,11 +372,13 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   @Test
-  void warnsOfEntriesThatAreLeftOut(@TempDir Path other) throws Exception {
+  void exportKeepsAnEntryThatMayBeCommittedButNotInTheStoreOfTheMember(@TempDir Path other)
+      throws Exception {
     long last = leaveAnUncommittedEntry().index();
     assertThat(run("export", dir.toString(), other + "/e.db")).as(err.toString()).isZero();
-    assertThat(err.toString())
-        .startsWith("Warning: entries %d to %d are omitted".formatted(last, last));
+    assertThat(other.toFile().list()).containsExactly("e.db");
+    assertThat(run("snapshot", "status", other + "/e.db", "-w", "json")).isZero();
+    assertThat(out.toString()).contains("\"revision\":3,\"totalKey\":2,");
     String behind =
         "Warning: the store ends at entry %d, and the log at %d".formatted(last - 1, last);
     assertThat(run("hashkv", dir.toString())).isZero();

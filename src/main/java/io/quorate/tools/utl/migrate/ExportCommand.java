@@ -55,8 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
     ProgressBar bar = ProgressBar.of(err, "exporting");
     Path file = Path.of(paths.get(1));
     try {
-      new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show)
-          .run(line -> err.println("Warning: " + line));
+      new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show).run();
     } catch (DataDirException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {

@@ -49,10 +49,7 @@ public final class ImportCommand implements Callable<Integer> {
     Path path = Path.of(sources.get(0));
     PrintWriter err = spec.commandLine().getErr();
     if (Files.isDirectory(path)) {
-      member.create(
-          new EtcdDataDir(path, member.walDir(), line -> err.println("Warning: " + line)),
-          "importing",
-          err);
+      member.create(new EtcdDataDir(path, member.walDir()), "importing", err);
     } else {
       member.create(path, AnySnapshot::new, "importing", err);
     }
