@@ -177,7 +177,7 @@ final class BackendImport {
   }
 
   /** Reads bucket {@code key}. */
-  private static void readRevisions(BoltFile file, SortedImport.Sink sink, LongConsumer progress)
+  static void readRevisions(BoltFile file, SortedImport.Sink sink, LongConsumer progress)
       throws IOException {
     long bytes = 0;
     BoltCursor revisions = file.bucket("key");

@@ -3,11 +3,10 @@ package io.quorate.node.etcdformat;
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.auth.AuthHeap;
-import io.quorate.core.mvcc.MvccKeyValue;
-import io.quorate.core.mvcc.Revision;
-import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.etcdformat.bbolt.BoltCursor;
 import io.quorate.storage.lmdb.SnapshotFile;
@@ -191,25 +190,17 @@ public final class EtcdMember implements AutoCloseable {
   }
 
   /**
-   * Refuses the store in {@code file} if it lacks this member's latest write. A restore keeps the
-   * IDs and restarts the terms, so a directory from before it can seem to be up to date.
+   * Refuses the store in {@code file} if it differs from this member's in any revision. Either may
+   * be damaged. And a restore keeps the IDs and restarts the terms, so a directory from before it
+   * can seem to be up to date.
+   *
+   * @param progress gets the number of bytes read so far
    */
-  public void checkContinuedBy(Path file) throws IOException {
-    BoltCursor rows = files.store().bucket("key");
-    if (!rows.last() || rows.value().isEmpty()) {
-      return;
-    }
-    RevisionKey key = RevisionKey.decode(rows.key());
-    MvccKeyValue latest = BackendCodec.keyValue(rows.value(), key.main(), key.tombstone());
+  public void checkContinuedBy(Path file, LongConsumer progress) throws IOException {
     try (SnapshotFile copy = SnapshotFile.open(file)) {
-      boolean isContinued =
-          copy.read((meta, view) -> {
-            RevisionRow row = view.at(new Revision(key.main(), key.sub()));
-            return row == null ? key.main() <= meta.compacted() : row.kv().equals(latest);
-          });
-      if (!isContinued) {
-        throw new IOException(
-            "the member with the latest log has another history: " + EtcdState.REMEDY);
+      StoreMeta meta = copy.read((found, view) -> found);
+      try (DiskView disk = copy.openView()) {
+        BackendComparison.check(files.store(), state.revision(), meta, disk, progress);
       }
     }
   }

@@ -30,6 +30,9 @@ record Downtime(Duration reading, long rows, long storeBytes, int members) {
   /** The inspection, two reads for the conversion, and one of its result, which is faster. */
   private static final double READS = 3;
 
+  /** The other members then read their own data and the converted store, to compare them. */
+  private static final double COMPARISON_READS = 2;
+
   private static final double SORT_SECONDS_PER_ROW = 4e-6;
 
   /** The trial write has so many parts. Each is synced, so that etcd's syncs wait for only one. */
@@ -45,7 +48,7 @@ record Downtime(Duration reading, long rows, long storeBytes, int members) {
     return Math.round(
         START_SECONDS
             + (members > 1 ? CLUSTER_SECONDS : 0)
-            + READS * reading.toMillis() / 1e3
+            + (READS + (members > 1 ? COMPARISON_READS : 0)) * reading.toMillis() / 1e3
             + SORT_SECONDS_PER_ROW * rows
             + storeBytes / diskSpeed
             + storeBytes / Math.min(diskSpeed, ASSUMED_SPEED) * (members - 1));

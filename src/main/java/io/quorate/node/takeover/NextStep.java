@@ -16,7 +16,8 @@ import java.util.Optional;
 
 /**
  * The rules of a takeover, which is a two-phase commit. The member with the most up-to-date log
- * converts its data, the others copy the result, and each commits once all have it.
+ * converts its data, the others copy the result and compare it with their own data, and each
+ * commits once all have it.
  *
  * <p>A member only ever commits a store whose log was at least as up-to-date as its own, and then
  * never runs etcd again. That is a vote in a Raft election: a store that a majority has committed
@@ -102,6 +103,6 @@ sealed interface NextStep {
     }
     return all.stream().allMatch(each -> each.prepared().equals(store))
         ? new Commit()
-        : new Wait("other members are copying the converted store");
+        : new Wait("other members are copying and comparing the converted store");
   }
 }

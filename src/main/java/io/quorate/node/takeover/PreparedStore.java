@@ -66,8 +66,13 @@ final class PreparedStore {
     complete(describe(incarnation, etcd.state().last()));
   }
 
-  /** Copies {@code store} from {@code chunks}, by offset. Gives up at an empty chunk. */
-  void copy(Store store, LongFunction<Bytes> chunks) throws IOException {
+  /**
+   * Copies {@code store} from {@code chunks}, by offset, and compares it with the own data. Gives
+   * up at an empty chunk.
+   *
+   * @param compared gets the number of bytes compared so far
+   */
+  void copy(Store store, LongFunction<Bytes> chunks, LongConsumer compared) throws IOException {
     begin();
     Path file = LmdbStore.createFirst(dir.store());
     try (FileChannel channel = MappedFiles.create(file)) {
@@ -87,7 +92,7 @@ final class PreparedStore {
     if (!describe(store.incarnation(), store.last()).equals(store)) {
       throw new IOException("the copy of the converted store has a wrong checksum");
     }
-    etcd.checkContinuedBy(file);
+    etcd.checkContinuedBy(file, compared);
     complete(store);
   }
 

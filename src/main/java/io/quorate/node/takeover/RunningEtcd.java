@@ -145,7 +145,7 @@ final class RunningEtcd {
             Collectors.joining(
                 ", ",
                 "the hashes of the members differ (",
-                "), and any one of them may be converted: replace the members with wrong data"));
+                "): replace the members with wrong data"));
   }
 
   private Hash hash(ClusterMember member, long revision) throws IOException {

@@ -164,6 +164,10 @@ public final class Takeover {
               offset -> {
                 progress("copying the converted store", offset, copy.store().bytes());
                 return peers.chunk(copy.from(), copy.store().incarnation(), offset);
+              },
+              bytes -> {
+                checkStop();
+                LongWork.OF_PROCESS.report("comparing the converted store", bytes, etcdBytes);
               });
       case NextStep.Wait wait ->
           await(

@@ -20,6 +20,7 @@ import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -264,6 +265,31 @@ class TakeoverIT {
     restoreWithEtcdutl(etcd);
     ServerProcess.startAll(quorate);
     assertThat(hashOf(quorate)).isEqualTo(hash);
+  }
+
+  @Test
+  void damagedValueStopsTheTakeoverAndEtcdStartsAgain() throws Exception {
+    List<ServerProcess> etcd = startEtcd(2);
+    try (Client client = client(etcd)) {
+      client.blocking().put("limit", "replicas=300");
+      client.blocking().put("later", "1");
+    }
+    hashOf(etcd);
+    etcd.forEach(ServerProcess::terminate);
+    Path db = etcd.getFirst().dataDir().resolve("member/snap/db");
+    String pages = Files.readString(db, StandardCharsets.ISO_8859_1);
+    Files.writeString(db, pages.replace("=300", "=100"), StandardCharsets.ISO_8859_1);
+
+    List<ServerProcess> quorate = etcd.stream().map(this::asQuorate).toList();
+    var starts = quorate.stream().map(each -> Daemons.call("start", () -> each.start())).toList();
+    await().until(() -> starts.stream().anyMatch(CompletableFuture::isDone));
+    assertThat(ServerProcess.logTails(quorate)).contains("history than this one at revision 2");
+    quorate.forEach(ServerProcess::close);
+    await().until(() -> starts.stream().allMatch(CompletableFuture::isDone));
+    ServerProcess.startAll(etcd);
+    try (Client client = client(List.of(etcd.getLast()))) {
+      assertThat(client.blocking().get("limit").orElseThrow().valueText()).endsWith("=300");
+    }
   }
 
   @Test
