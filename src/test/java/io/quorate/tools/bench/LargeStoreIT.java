@@ -234,7 +234,7 @@ class LargeStoreIT {
     try (BusyStore store = new BusyStore(etcd)) {
       Command migrate =
           new Command(
-              List.of(quorate(), "utl", "migrate", "--fence", "--work-dir", folder),
+              List.of(quorate(), "utl", "migrate", "--work-dir", folder),
               List.of("--from", etcd.clientUrl(), "--to", copy.clientUrl()));
       migrate.awaitText("waiting for the copy");
       Path snapshot = saveSnapshot(etcd);

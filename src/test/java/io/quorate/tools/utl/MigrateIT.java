@@ -11,6 +11,7 @@ import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.Stages;
+import io.quorate.tools.utl.migrate.UnusualRevisions;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -141,7 +142,15 @@ class MigrateIT {
       write(client);
       copying.copy(this, snapshot, copy);
       copy.start();
-      String last = migrate(source, copy, () -> write(client));
+      String last =
+          migrate(
+              source,
+              copy,
+              () -> {
+                UnusualRevisions.write(client, 2);
+                write(client);
+              });
+      source.start();
       try (Client copied = client(copy)) {
         Hash before = Stages.get(client.maintenance().hashKv(0));
         assertThat(Stages.get(copied.maintenance().hashKv(before.revision())).hash())
@@ -163,21 +172,21 @@ class MigrateIT {
     return Client.at(server.clientUrl()).withoutMemberSync().callTimeout(WITHIN).open();
   }
 
-  /** Migrates while {@code writes} are executed; returns the last line. */
+  /** Migrates while {@code writes} are executed, and stops the source; returns the last line. */
   private String migrate(ServerProcess source, ServerProcess copy, Runnable writes)
       throws Exception {
     Path output = folder.resolve("migrate.log");
+    Path errors = folder.resolve("migrate.err");
     Process migration =
         new ProcessBuilder(
                 Servers.underTest().get(0),
                 "utl",
                 "migrate",
-                "--fence",
                 "--from",
                 source.clientUrl(),
                 "--to",
                 copy.clientUrl())
-            .redirectErrorStream(true)
+            .redirectError(errors.toFile())
             .redirectOutput(output.toFile())
             .start();
     try (OutputStream input = migration.getOutputStream()) {
@@ -187,13 +196,20 @@ class MigrateIT {
       writes.run();
       input.write('\n');
       input.flush();
+      Awaitility.await("the cutover")
+          .atMost(WITHIN)
+          .until(() -> !migration.isAlive() || Files.readString(errors).contains("renewing 1 "));
+      assertThat(migration.isAlive()).as(Files.readString(errors)).isTrue();
+      source.terminate();
+      input.write('\n');
+      input.flush();
       boolean ended = migration.waitFor(WITHIN.toSeconds(), TimeUnit.SECONDS);
       assertThat(ended).as(Files.readString(output)).isTrue();
     } finally {
       migration.destroyForcibly();
     }
     List<String> lines = Files.readAllLines(output);
-    assertThat(migration.exitValue()).as(String.join("\n", lines)).isZero();
+    assertThat(migration.exitValue()).as(Files.readString(errors)).isZero();
     return lines.get(lines.size() - 1);
   }
 }

@@ -11,11 +11,15 @@ import io.quorate.client.Compare;
 import io.quorate.client.Compare.Field;
 import io.quorate.client.Compare.Is;
 import io.quorate.client.Delete;
+import io.quorate.client.DeleteResult;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Op;
+import io.quorate.client.OpResult;
 import io.quorate.client.Put;
+import io.quorate.client.PutResult;
 import io.quorate.client.Range;
+import io.quorate.client.RangeResult;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
@@ -76,6 +80,15 @@ final class ClusterCopy implements AutoCloseable {
 
   /** A read that only asks for the revision. */
   static final Range REVISION = Range.of("a").only(Range.Parts.COUNT);
+
+  /** The copy has refused a revision and is unchanged, so it can be tried again. */
+  static final class Refusal extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Refusal(String why) {
+      super(why);
+    }
+  }
 
   private final Client from;
   private final MigrationSide toSide;
@@ -159,8 +172,18 @@ final class ClusterCopy implements AutoCloseable {
    * @return how many were applied, at least one
    * @throws CommandException if a transaction would get or has got another revision
    */
-  int apply(List<List<MvccKeyValue>> revisions) {
+  int apply(List<List<MvccKeyValue>> revisions) throws Refusal {
     List<Txn> batch = batch(revisions.subList(0, Math.min(revisions.size(), batchRevisions)));
+    if (batch.isEmpty()) {
+      Rewrite rewrite = new Rewrite(to, revisions.getFirst());
+      Optional<Long> ended = rewrite.endedLease();
+      if (ended.isPresent()) {
+        leases.revoke(ended.get());
+        checkAt(revisionOf(revisions.getFirst()));
+        return 1;
+      }
+      batch = List.of(rewrite.txn());
+    }
     revisions.stream()
         .limit(batch.size())
         .flatMap(List::stream)
@@ -180,15 +203,19 @@ final class ClusterCopy implements AutoCloseable {
     return applied;
   }
 
-  /** The transactions for as many of {@code revisions} as cannot be applied out of order. */
+  /**
+   * The transactions for as many of {@code revisions} as cannot be applied out of order, up to the
+   * first one that needs a {@link Rewrite}.
+   */
   static List<Txn> batch(List<List<MvccKeyValue>> revisions) {
     List<Txn> batch = new ArrayList<>();
     Set<Bytes> written = new HashSet<>();
     Optional<Compare> isNext = Optional.empty();
     for (List<MvccKeyValue> pairs : revisions) {
-      Txn txn = Txn.when().then(pairs.stream().map(ClusterCopy::op).toArray(Op[]::new));
-      if (requestBytes(pairs) > GUARDED_BYTES_MAX) {
-        return batch.isEmpty() ? List.of(txn) : batch;
+      if (pairs.size() > DEFAULT_OPS_MAX
+          || requestBytes(pairs) > GUARDED_BYTES_MAX
+          || Rewrite.writesAKeyTwice(pairs)) {
+        return batch;
       }
       MvccKeyValue own =
           pairs.stream().filter(kv -> !kv.isTombstone()).findFirst().orElse(pairs.get(0));
@@ -199,7 +226,7 @@ final class ClusterCopy implements AutoCloseable {
       if (own.isTombstone()) {
         compares.add(Compare.exists(own.key()));
       }
-      batch.add(new Txn(compares, txn.then(), List.of()));
+      batch.add(new Txn(compares, pairs.stream().map(ClusterCopy::op).toList(), List.of()));
       if (own.isTombstone() && written.contains(own.key())) {
         // The key may also be missing because this batch has not created it yet.
         return batch;
@@ -211,7 +238,7 @@ final class ClusterCopy implements AutoCloseable {
   }
 
   /** Returns how many of {@code batch} are applied afterwards. */
-  private int send(List<Txn> batch, List<List<MvccKeyValue>> revisions) {
+  private int send(List<Txn> batch, List<List<MvccKeyValue>> revisions) throws Refusal {
     boolean isAlone = batch.size() == 1;
     Client client = isAlone ? to : member();
     List<CompletionStage<TxnResult>> calls = batch.stream().map(client::txn).toList();
@@ -222,11 +249,12 @@ final class ClusterCopy implements AutoCloseable {
         TxnResult outcome = result(calls.get(i));
         if (outcome.succeeded()) {
           checkBecame(revisionOf(revisions.get(i)), outcome.revision());
+          checkDeleted(revisions.get(i), outcome);
           applied += applied == i ? 1 : 0;
         }
       } catch (ClientException.Refused e) {
         if (isAlone) {
-          throw failed(refusal(revisions.get(0), e));
+          throw new Refusal(refusal(revisions.get(0), e));
         }
       } catch (ClientException.Ambiguous | ClientException.Unavailable e) {
         if (isAlone && e instanceof ClientException.Unavailable) {
@@ -268,6 +296,22 @@ final class ClusterCopy implements AutoCloseable {
           "revision %d of the source became %d: %s; start over"
               .formatted(revision, reached, expiry(revision).orElse(OTHER_WRITER)));
     }
+  }
+
+  private static void checkDeleted(List<MvccKeyValue> pairs, TxnResult outcome) {
+    if (deleted(outcome) > pairs.stream().filter(MvccKeyValue::isTombstone).count()) {
+      throw failed(
+          "revision %d has deleted more keys in the copy than in the source; start over"
+              .formatted(revisionOf(pairs)));
+    }
+  }
+
+  private static long deleted(OpResult outcome) {
+    return switch (outcome) {
+      case DeleteResult deletion -> deletion.deleted();
+      case TxnResult txn -> txn.results().stream().mapToLong(ClusterCopy::deleted).sum();
+      case PutResult _, RangeResult _ -> 0;
+    };
   }
 
   /** Checks that the copy has the writes of one revision, which it has reached. */
@@ -339,7 +383,7 @@ final class ClusterCopy implements AutoCloseable {
     }
   }
 
-  /** Names both limits, since a large deletion usually exceeds both. */
+  /** Names both limits, since a large revision may exceed both. */
   private static String refusal(List<MvccKeyValue> changes, ClientException.Refused e) {
     String line =
         "revision %d has %d changes, and was refused: %s"
@@ -352,7 +396,7 @@ final class ClusterCopy implements AutoCloseable {
       return line;
     }
     long bytes = requestBytes(changes);
-    return "%s; start the members of the copy with at least --max-txn-ops=%d --max-request-bytes=%d"
+    return "%s; restart the copy with at least --max-txn-ops=%d --max-request-bytes=%d"
         .formatted(
             line, Math.max(changes.size(), DEFAULT_OPS_MAX), Math.max(bytes, DEFAULT_BYTES_MAX));
   }
@@ -366,7 +410,7 @@ final class ClusterCopy implements AutoCloseable {
     return bytes;
   }
 
-  private static Op op(MvccKeyValue pair) {
+  static Op op(MvccKeyValue pair) {
     return pair.isTombstone()
         ? Delete.of(Interval.of(pair.key()))
         : Put.of(pair.key(), pair.value()).withLease(pair.lease());

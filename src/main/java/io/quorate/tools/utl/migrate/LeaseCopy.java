@@ -27,9 +27,13 @@ final class LeaseCopy {
    */
   private static final Duration ENDED_TTL = Duration.ofHours(1);
 
+  /** Well below the shortest TTL that a cluster grants by default. */
+  private static final Duration RESUME_EVERY = Duration.ofMillis(500);
+
   private final Leases from;
   private final Leases to;
   private final Map<Long, Lease> kept = new HashMap<>();
+  private long resumedNanos = System.nanoTime();
 
   LeaseCopy(Client from, Client to) {
     this.from = from.leases();
@@ -41,10 +45,40 @@ final class LeaseCopy {
     keep(Calls.result(to.list()));
   }
 
-  /** Leaves the leases of the copy to their clients. */
-  void abandon() {
-    kept.values().forEach(Lease::abandon);
-    kept.clear();
+  /** Renews again what was given up while the copy did not respond. Cheap enough for any loop. */
+  void resume() {
+    if (System.nanoTime() - resumedNanos >= RESUME_EVERY.toNanos()) {
+      keep(List.copyOf(kept.keySet()));
+      resumedNanos = System.nanoTime();
+    }
+  }
+
+  /** The number of leases that are renewed. */
+  int count() {
+    return kept.size();
+  }
+
+  /**
+   * Leaves those leases to their clients that have expired in {@code source}. A fenced cluster
+   * cannot revoke them, and reports a negative TTL.
+   */
+  void abandonExpiredIn(Leases source) {
+    Calls.each(kept.keySet(), id -> source.timeToLive(id, false))
+        .forEach((id, info) -> {
+          if (!info.exists()) {
+            abandon(id);
+          }
+        });
+  }
+
+  private void abandon(long id) {
+    Optional.ofNullable(kept.remove(id)).ifPresent(Lease::abandon);
+  }
+
+  /** Ends a lease of the copy, with its keys. */
+  void revoke(long id) {
+    abandon(id);
+    Calls.result(to.revoke(id));
   }
 
   /** Makes sure that the copy has lease {@code id}, to which a key is about to be attached. */
@@ -89,9 +123,7 @@ final class LeaseCopy {
     Map<Long, Boolean> isUsed =
         Calls.each(ids, id -> to.timeToLive(id, true).thenApply(info -> !info.keys().isEmpty()));
     isUsed.values().removeIf(used -> used);
-    for (long id : isUsed.keySet()) {
-      Optional.ofNullable(kept.remove(id)).ifPresent(Lease::abandon);
-    }
+    isUsed.keySet().forEach(this::abandon);
     return Calls.each(isUsed.keySet(), to::revoke).keySet();
   }
 
@@ -139,7 +171,8 @@ final class LeaseCopy {
     Calls.each(
             ids.stream().filter(id -> !isKept(id)).toList(),
             id -> unless(EtcdError.LEASE_NOT_FOUND, to.keep(id)))
-        .forEach((id, lease) -> lease.ifPresent(found -> kept.put(id, found)));
+        .forEach((id, lease) ->
+            lease.ifPresentOrElse(found -> kept.put(id, found), () -> kept.remove(id)));
   }
 
   private boolean isKept(long id) {

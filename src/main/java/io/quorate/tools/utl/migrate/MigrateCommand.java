@@ -6,19 +6,15 @@ import io.quorate.client.ClientException;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressLine;
 import io.quorate.tools.utl.flags.Access;
-import io.quorate.tools.utl.flags.TimeSpan;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -34,9 +30,11 @@ import picocli.CommandLine.Spec;
       "Start it first. Then start the copy from a snapshot of the source: imported from etcd, or",
       "exported to it. Each revision of the source gets the same revision in the copy, which",
       "nobody else may write to.",
-      "Once the copy has caught up, press Enter for the cutover. Without --fence, stop all writers",
-      "of the source first. The command succeeds only if keys, leases, users and roles are then",
-      "equal. Changes of users, roles and alarms after the snapshot are not copied.",
+      "Once the copy has caught up, press Enter for the cutover, which makes the source refuse",
+      "writes. The command succeeds only if keys, leases, users and roles are then equal. Changes",
+      "of users, roles and alarms after the snapshot are not copied.",
+      "It then renews each lease in the copy until that has expired in the source, or until you",
+      "have stopped the source and pressed Enter again.",
       ""
     })
 public final class MigrateCommand implements Callable<Integer> {
@@ -47,8 +45,8 @@ public final class MigrateCommand implements Callable<Integer> {
 
   private static final Duration FINAL_COMPARISON_MAX = Duration.ofSeconds(2);
 
-  /** Three times the interval at which an idle kube-apiserver writes. */
-  private static final Duration WATCH_IN_SCRIPTS = Duration.ofSeconds(30);
+  /** Time for an operator to notice a refusal, and to restart the members of the copy. */
+  private static final Duration REFUSAL_MAX = Duration.ofHours(1);
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -111,25 +109,11 @@ public final class MigrateCommand implements Callable<Integer> {
   @Option(names = "--to-user", paramLabel = "NAME:PASSWORD", defaultValue = "")
   private String toUser = "";
 
-  @Option(
-      names = "--fence",
-      description = {
-        "at the cutover, make the source refuse all changes of keys and",
-        "leases, by a CORRUPT alarm, so that no write can be lost"
-      })
+  @Option(names = "--fence", arity = "0", description = "accepted without effect")
   private boolean fence;
 
   @Option(names = "--lift-fence", description = "only make --from accept writes again")
   private boolean liftFence;
-
-  @Option(
-      names = "--watch-for",
-      paramLabel = "DURATION",
-      description = {
-        "without --fence: how long to watch the source for writes after the",
-        "cutover; default until Enter, or 30s without a terminal"
-      })
-  private Optional<String> watchFor = Optional.empty();
 
   @Option(
       names = "--work-dir",
@@ -138,7 +122,6 @@ public final class MigrateCommand implements Callable<Integer> {
   private Path workDir = Path.of(System.getProperty("java.io.tmpdir"));
 
   private final AtomicInteger enters = new AtomicInteger();
-  private volatile boolean hasInputEnded;
 
   @Override
   public Integer call() {
@@ -148,7 +131,6 @@ public final class MigrateCommand implements Callable<Integer> {
     if (!liftFence && to.isEmpty()) {
       throw new CommandException(Exit.ERROR, "Missing required option: '--to=URL,...'");
     }
-    Optional<Duration> watched = watchFor.map(text -> TimeSpan.parse("--watch-for", text));
     Access source =
         new Access(from, false, fromAuthorities, fromCertificate, fromKey, fromUser, "");
     try (Client sourceClient = open(source)) {
@@ -157,9 +139,7 @@ public final class MigrateCommand implements Callable<Integer> {
         boolean lifted = new Fence(sourceClient.maintenance()).lift();
         say(lifted ? "the fence is lifted" : "the source has no fence");
       } else {
-        migrate(
-            new MigrationSide("--from", sourceClient, from, urls -> builder(source.at(urls))),
-            watched);
+        migrate(new MigrationSide("--from", sourceClient, from, urls -> builder(source.at(urls))));
       }
       return 0;
     } catch (IllegalArgumentException e) {
@@ -172,8 +152,7 @@ public final class MigrateCommand implements Callable<Integer> {
     }
   }
 
-  private void migrate(MigrationSide source, Optional<Duration> watched)
-      throws InterruptedException {
+  private void migrate(MigrationSide source) throws InterruptedException {
     Access copy = new Access(to, false, toAuthorities, toCertificate, toKey, toUser, "");
     try (Client copyClient = open(copy);
         Migration migration =
@@ -181,37 +160,22 @@ public final class MigrateCommand implements Callable<Integer> {
                 source,
                 new MigrationSide("--to", copyClient, to, urls -> builder(copy.at(urls))),
                 workDir,
-                new Migration.Times(REPORT_INTERVAL, FINAL_COMPARISON_MAX),
+                new Migration.Times(
+                    REPORT_INTERVAL, FINAL_COMPARISON_MAX, REFUSAL_MAX, CALL_TIMEOUT),
                 this::say)) {
       countEnters(System.in);
-      BooleanSupplier isLast = () -> enters.get() > 0;
-      KeyComparison.Match last = fence ? migration.runFenced(isLast) : migration.run(isLast);
-      int entered = enters.get();
+      KeyComparison.Match last = migration.run(() -> enters.get() > 0);
+      enters.set(0);
       say("equal at %s: point the clients to %s".formatted(last, String.join(",", to)));
-      if (!fence) {
-        boolean isInteractive = ProgressLine.isTerminal() && !hasInputEnded;
-        watch(
-            migration,
-            watched.or(() -> isInteractive ? Optional.empty() : Optional.of(WATCH_IN_SCRIPTS)),
-            entered);
-      }
+      // On standard error, so that the last line of the output stays the result.
+      PrintWriter err = spec.commandLine().getErr();
+      migration.keepLeases(
+          () -> enters.getAndSet(0) > 0,
+          line -> {
+            err.println(line);
+            err.flush();
+          });
     }
-  }
-
-  /** Reports on standard error, so that the last line of the output stays the result. */
-  private void watch(Migration migration, Optional<Duration> limit, int entered)
-      throws InterruptedException {
-    PrintWriter err = spec.commandLine().getErr();
-    err.println(
-        "watching the source for forgotten writers"
-            + limit.map(span -> " for " + span.toSeconds() + " s").orElse("")
-            + "; once all clients use the copy, press Enter");
-    err.flush();
-    long begin = System.nanoTime();
-    long nanosMax = limit.map(Duration::toNanos).orElse(Long.MAX_VALUE);
-    migration.watchSource(() -> enters.get() > entered || System.nanoTime() - begin >= nanosMax);
-    err.println("no key of the source has changed since; stop it now");
-    err.flush();
   }
 
   private void say(String line) {
@@ -240,7 +204,6 @@ public final class MigrateCommand implements Callable<Integer> {
           } catch (IOException e) {
             // Without standard input nobody can press Enter.
           }
-          hasInputEnded = true;
         });
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.tools.utl.migrate;
 
-import io.quorate.base.Bytes;
-import io.quorate.base.GoText;
+import io.quorate.base.Heap;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,10 +34,14 @@ import org.jspecify.annotations.Nullable;
  * both clusters are still at the compared revision afterwards. All keys are compared once, while
  * the source is still written. They stay equal as long as each revision is copied to the same one,
  * so the cutover compares them again only if that is quick.
+ *
+ * <p>The cutover fences the source, which then refuses writes but still renews leases. So the
+ * migration ends only when no client can hold a lease there any more.
  */
 final class Migration implements AutoCloseable {
-  /** The most heap that the writes of one revision may take, in bytes. */
-  private static final long REVISION_BYTES_MAX = 48L << 20;
+  /** The most heap that the writes of one revision may take, in bytes. It is held several times. */
+  private static final long REVISION_BYTES_MAX =
+      Math.clamp(Heap.MAX_BYTES / 6, 48L << 20, 512L << 20);
 
   /** No further revision is read from the spool while this many bytes wait to be copied. */
   private static final long PENDING_BYTES_MAX = 2 << 20;
@@ -51,18 +55,18 @@ final class Migration implements AutoCloseable {
   /** A compaction reads the whole store, so the copy gets one for this many reports at most. */
   private static final int REPORTS_PER_COMPACTION = 3;
 
-  /** How long the source has for its last response. */
-  private static final long LAST_CHECK_SECONDS_MAX = 30;
-
-  private static final int KEY_BYTES_SHOWN_MAX = 200;
+  /** How long the source has for each response after the cutover. */
+  private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * The times of a migration.
    *
    * @param report how often the progress is told
    * @param comparisonMax a comparison of all keys that has taken longer is not repeated
+   * @param refusalMax how long a revision is tried that the copy refuses
+   * @param silenceMax how long leases are renewed after the cutover without word from the source
    */
-  record Times(Duration report, Duration comparisonMax) {}
+  record Times(Duration report, Duration comparisonMax, Duration refusalMax, Duration silenceMax) {}
 
   /**
    * The outcome of a comparison in which the keys were equal.
@@ -89,7 +93,7 @@ final class Migration implements AutoCloseable {
   private long copied;
   private Optional<Match> verified = Optional.empty();
   private boolean isComparisonQuick = true;
-  private Bytes lastKey = Bytes.EMPTY;
+  private boolean isCuttingOver;
   private long reportedNanos = System.nanoTime();
   private long reports;
 
@@ -118,31 +122,26 @@ final class Migration implements AutoCloseable {
   }
 
   /**
-   * Copies until {@code isLast} says that nobody writes to the source any more, and everything is
-   * copied. Blocks. Call {@link #watchSource} afterwards.
+   * Copies until {@code isLast}, fences the source, and copies the rest. A failure lifts a fence
+   * that it has raised. Blocks. Call {@link #keepLeases} afterwards.
    *
    * @return the last revision of both clusters
    */
   Match run(BooleanSupplier isLast) throws InterruptedException {
-    follow(isLast, "stop all writers of the source, and press Enter");
-    // An expiry after the cutover would look like the write of a client.
-    new LeaseCopy(to, from).keepPresent();
-    return finish();
-  }
-
-  /** Like {@link #run}, but fences the source. A failure lifts a fence that it has raised. */
-  Match runFenced(BooleanSupplier isLast) throws InterruptedException {
-    follow(isLast, "press Enter to fence the source against writes");
+    follow(isLast);
     Fence fence = new Fence(from.maintenance());
     boolean wasRaised = fence.isRaised();
     report.accept("fencing the source; \"migrate --lift-fence\" lets it accept writes again");
+    isCuttingOver = true;
     try {
       fence.raise();
-      Match last = finish();
-      if (!fence.isRaised() || behind() > 0) {
+      report.accept("waiting for the last revisions of the source, and comparing both clusters");
+      copyUpTo(copied + behind());
+      Comparison found = compare();
+      if (!isFenced(from)) {
         throw ClusterCopy.failed("somebody has lifted the fence of the source: run this again");
       }
-      return last;
+      return conclude(found);
     } catch (RuntimeException e) {
       report.accept(
           !wasRaised && isLifted(fence)
@@ -150,6 +149,10 @@ final class Migration implements AutoCloseable {
               : "the source may still be fenced; see \"migrate --lift-fence\"");
       throw e;
     }
+  }
+
+  private boolean isFenced(Client source) {
+    return new Fence(source.maintenance()).isRaised() && ClusterCopy.revision(source) == copied;
   }
 
   private static boolean isLifted(Fence fence) {
@@ -162,7 +165,7 @@ final class Migration implements AutoCloseable {
   }
 
   /** Catches up, and copies until {@code isLast}. */
-  private void follow(BooleanSupplier isLast, String prompt) throws InterruptedException {
+  private void follow(BooleanSupplier isLast) throws InterruptedException {
     begin();
     catchUp();
     boolean last = isLast.getAsBoolean();
@@ -171,7 +174,7 @@ final class Migration implements AutoCloseable {
       catchUp();
     }
     if (!last) {
-      report.accept("waiting for you: " + prompt);
+      report.accept("waiting for you: press Enter to fence the source against writes");
     }
     while (!last) {
       copyNext();
@@ -190,25 +193,6 @@ final class Migration implements AutoCloseable {
     return copied;
   }
 
-  /** Copies until the source stands still for one comparison. */
-  private Match finish() throws InterruptedException {
-    report.accept("waiting for the last revisions of the source, and comparing both clusters");
-    long toldNanos = System.nanoTime();
-    while (true) {
-      copyUpTo(copied + behind());
-      if (behind() == 0) {
-        Comparison found = compare();
-        if (found.behind() == 0) {
-          leases.abandon();
-          return conclude(found);
-        }
-      } else if (System.nanoTime() - toldNanos >= times.report().toNanos()) {
-        report.accept("waiting for the writers of the source to stop; one wrote " + shown(lastKey));
-        toldNanos = System.nanoTime();
-      }
-    }
-  }
-
   private void copyUpTo(long revision) {
     while (copied < revision) {
       copyNext();
@@ -216,17 +200,49 @@ final class Migration implements AutoCloseable {
   }
 
   private void copyNext() {
+    leases.resume();
     if (!hasPending()) {
       copy.checkAt(copied);
       return;
     }
-    List<List<MvccKeyValue>> applied = pending.subList(0, copy.apply(pending));
+    List<List<MvccKeyValue>> applied = pending.subList(0, applyPending());
     MvccKeyValue last = applied.get(applied.size() - 1).get(0);
     applied.clear();
     copied = last.modRevision();
-    lastKey = last.key();
     feed().spool().files().release(copied);
     tellProgress();
+  }
+
+  /**
+   * Returns how many revisions were applied. A refusal leaves the operator time to remove its
+   * cause, since the spool and the leases would not outlast an exit. Fenced clients cannot wait.
+   */
+  private int applyPending() {
+    long beginNanos = System.nanoTime();
+    for (boolean isFirst = true; ; isFirst = false) {
+      try {
+        return copy.apply(pending);
+      } catch (ClusterCopy.Refusal e) {
+        if (isCuttingOver || hasPassed(times.refusalMax(), beginNanos)) {
+          throw ClusterCopy.failed(String.valueOf(e.getMessage()));
+        }
+        if (isReportDue() || isFirst) {
+          report.accept("waiting for the copy to accept a revision: " + e.getMessage());
+        }
+        LockSupport.parkNanos(LAG_MAX.toNanos());
+        leases.resume();
+      }
+    }
+  }
+
+  private static boolean hasPassed(Duration span, long sinceNanos) {
+    return System.nanoTime() - sinceNanos >= span.toNanos();
+  }
+
+  private boolean isReportDue() {
+    boolean isDue = hasPassed(times.report(), reportedNanos);
+    reportedNanos = isDue ? System.nanoTime() : reportedNanos;
+    return isDue;
   }
 
   /** Takes revisions from the spool; false if the source is quiet. */
@@ -279,43 +295,54 @@ final class Migration implements AutoCloseable {
   }
 
   /**
-   * Blocks until {@code isOver}. Fails as soon as a key of the source changes after the cutover, or
-   * if the source does not confirm at the end that none has.
+   * Renews each lease in the copy for as long as it lives in the source, where a client may hold a
+   * lock with it. A source that does not respond may still serve others, so only the operator can
+   * say that it has stopped. Blocks.
+   *
+   * @param isStopped whether the operator has said so since the last call
+   * @param tell receives lines for the user
    */
-  void watchSource(BooleanSupplier isOver) throws InterruptedException {
-    while (!isOver.getAsBoolean()) {
-      if (hasPending()) {
-        MvccKeyValue late = pending.get(0).get(0);
-        throw missed(late.modRevision(), ", beginning with " + shown(late.key()));
+  void keepLeases(BooleanSupplier isStopped, Consumer<String> tell) throws InterruptedException {
+    long answeredNanos = System.nanoTime();
+    try (Client source =
+        fromSide.builder().apply(fromSide.endpoints()).callTimeout(SOURCE_TIMEOUT).open()) {
+      for (boolean isFirst = true; leases.count() > 0; isFirst = false) {
+        boolean isConfirmed = isStopped.getAsBoolean();
+        boolean answers = followExpiries(source);
+        if (answers) {
+          answeredNanos = System.nanoTime();
+        } else if (isConfirmed) {
+          return;
+        } else if (hasPassed(times.silenceMax(), answeredNanos)) {
+          throw ClusterCopy.failed(
+              "the source does not respond, and its leases are no longer renewed in the copy: make"
+                  + " sure that all its members are stopped");
+        }
+        if (leases.count() > 0 && (isReportDue() || isFirst || isConfirmed)) {
+          tell.accept(
+              "renewing %d leases in the copy, since the source %s: stop it, and press Enter"
+                  .formatted(leases.count(), answers ? "still has them" : "may still have them"));
+        }
+        Thread.sleep(LAG_MAX);
+        leases.resume();
       }
     }
-    long last;
+  }
+
+  /** Returns whether the source has responded. */
+  private boolean followExpiries(Client source) {
     try {
-      last =
-          from.range(ClusterCopy.REVISION)
-              .toCompletableFuture()
-              .get(LAST_CHECK_SECONDS_MAX, TimeUnit.SECONDS)
-              .revision();
-    } catch (ExecutionException | TimeoutException e) {
-      throw ClusterCopy.failed(
-          ("the source does not respond, so a write after revision %d may be missing in the copy:"
-                  + " start the source, and check its revision")
-              .formatted(copied));
+      if (!isFenced(source)) {
+        throw ClusterCopy.failed(
+            ("somebody has lifted the fence of the source, and its changes after revision %d are"
+                    + " missing in the copy: let all clients use the same cluster")
+                .formatted(copied));
+      }
+      leases.abandonExpiredIn(source.leases());
+      return true;
+    } catch (ClientException.Unavailable | ClientException.Ambiguous e) {
+      return false;
     }
-    if (last > copied) {
-      throw missed(copied + 1, "");
-    }
-  }
-
-  private static CommandException missed(long revision, String detail) {
-    return ClusterCopy.failed(
-        ("a client still writes to the source: its changes from revision %d on are MISSING in the"
-                + " copy%s; stop that client, and start over or repeat its changes there")
-            .formatted(revision, detail));
-  }
-
-  private static String shown(Bytes key) {
-    return GoText.quote(key.slice(0, Math.min(key.size(), KEY_BYTES_SHOWN_MAX)).toArray());
   }
 
   /** Checks that the copy began with a snapshot of the source. */
@@ -444,22 +471,17 @@ final class Migration implements AutoCloseable {
   }
 
   private void tell(Comparison found) {
-    String at = found.keys().toString();
-    report.accept(
-        found.behind() == 0 && found.difference().isEmpty()
-            ? "equal at " + at
-            : "keys verified up to " + at + ", " + found.behind() + " behind");
+    report.accept("keys verified up to " + found.keys() + ", " + found.behind() + " behind");
     found.difference().ifPresent(what -> report.accept("Warning: " + what));
   }
 
   private void tellProgress() {
-    if (System.nanoTime() - reportedNanos >= times.report().toNanos()) {
+    if (isReportDue()) {
       leases.dropEnded();
       if (++reports % REPORTS_PER_COMPACTION == 0) {
         copy.followCompaction(copied);
       }
       report.accept("copied up to revision " + copied + ", " + behind() + " behind");
-      reportedNanos = System.nanoTime();
     }
   }
 }

@@ -10,7 +10,6 @@ import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
-import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.Lease;
 import io.quorate.client.Put;
@@ -29,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -53,7 +51,10 @@ class MigrationTest {
   private final List<String> lines = new ArrayList<>();
   private final List<String> waits = new ArrayList<>();
   private final Map<String, String> endpoints = new TreeMap<>();
+  private final Map<String, TestMember> members = new TreeMap<>();
   private Duration comparisonMax = HOUR;
+  private Duration refusalMax = Duration.ZERO;
+  private Duration silenceMax = HOUR;
   private Client source;
   private Client copy;
 
@@ -66,6 +67,7 @@ class MigrationTest {
   private Client start(String name, String... flags) throws Exception {
     TestMember member = TestMember.start(dir.resolve(name), flags);
     open.add(0, member);
+    members.put(name, member);
     endpoints.put(name, "127.0.0.1:" + member.clients());
     Client client = connect(name);
     open.add(0, client);
@@ -85,7 +87,12 @@ class MigrationTest {
   private Migration migration(
       MigrationSide from, MigrationSide to, Duration interval, Consumer<String> report) {
     Migration migration =
-        new Migration(from, to, dir, new Migration.Times(interval, comparisonMax), report);
+        new Migration(
+            from,
+            to,
+            dir,
+            new Migration.Times(interval, comparisonMax, refusalMax, silenceMax),
+            report);
     open.add(0, migration);
     return migration;
   }
@@ -112,7 +119,9 @@ class MigrationTest {
 
   private long migrate(Consumer<String> onLine, BooleanSupplier isLast) throws Exception {
     lines.clear();
-    return migration(onLine).run(isLast).revision();
+    long last = migration(onLine).run(isLast).revision();
+    new Fence(source.maintenance()).lift();
+    return last;
   }
 
   /** Its results go to {@link #lines}, without what it waits for. */
@@ -133,7 +142,7 @@ class MigrationTest {
 
   private void differs(String how) {
     assertThatThrownBy(this::migrate).hasMessageStartingWith("the clusters differ: " + how);
-    assertThat(lines).noneMatch(line -> line.startsWith("equal"));
+    assertThat(new Fence(source.maintenance()).isRaised()).isFalse();
   }
 
   @Test
@@ -192,7 +201,7 @@ class MigrationTest {
     assertThat(lines.get(2)).startsWith("Warning: the auth revision is 7");
     result(copy.auth().changePassword("old", "changed"));
     assertThat(migrate(line -> {}, () -> lines.size() > 1)).isEqualTo(1);
-    assertThat(lines.get(1)).startsWith("equal at revision 1, hash ");
+    assertThat(lines.get(1)).matches("keys verified up to revision 1, hash \\w+, 0 behind");
   }
 
   private void both(Consumer<Auth> change) {
@@ -260,23 +269,44 @@ class MigrationTest {
     assertThat(lines).isEmpty();
   }
 
+  /** The hash covers the order of the writes within each revision. */
   @Test
-  void namesTheLimitsThatALargeDeletionNeeds() {
-    for (int i = 0; i < 2; i++) {
-      result(source.put(i + "k".repeat(800_000), ""));
+  void copiesEveryKindOfRevisionThatTheSourceAccepts() throws Exception {
+    UnusualRevisions.write(source, 1);
+    long revision = migrate();
+    assertThat(result(copy.maintenance().hashKv(revision)))
+        .isEqualTo(result(source.maintenance().hashKv(revision)));
+  }
+
+  private void restartCopy(String... flags) {
+    try {
+      members.put("copy", members.get("copy").startAgain(dir.resolve("copy"), flags));
+      open.add(0, members.get("copy"));
+    } catch (Exception e) {
+      throw new AssertionError(e);
     }
-    result(source.delete(Delete.of(Interval.all())));
-    String hint = "at least --max-txn-ops=128 --max-request-bytes=1601106";
-    assertThatThrownBy(this::migrate).hasMessageContaining("too large").hasMessageEndingWith(hint);
   }
 
   @Test
-  void namesTheLimitsForADeletionAboveTheSizeOfAMessage() {
-    for (int i = 0; i < 3; i++) {
-      result(source.put(i + "k".repeat(800_000), ""));
-    }
-    result(source.delete(Delete.of(Interval.all())));
-    assertThatThrownBy(this::migrate).hasMessageEndingWith("--max-request-bytes=2401147");
+  void keepsFollowingTheSourceUntilTheCopyAcceptsARevision() throws Exception {
+    source = start("generous", "--max-request-bytes=4000000");
+    endpoints.put("source", endpoints.get("generous"));
+    result(source.put("k", "v".repeat(3_000_000)));
+    String hint = "at least --max-txn-ops=128 --max-request-bytes=3001065";
+    assertThatThrownBy(this::migrate).hasMessageEndingWith(hint);
+
+    refusalMax = HOUR;
+    AtomicReference<Migration> migration = new AtomicReference<>();
+    migration.set(
+        migration(line -> {
+          if (line.startsWith("waiting for the copy to accept")
+              && migration.get().followed() == 2) {
+            writeAndCompact(migration.get());
+            members.get("copy").close();
+            restartCopy("--max-request-bytes=3001065");
+          }
+        }));
+    assertThat(migration.get().run(() -> true).revision()).isEqualTo(5);
   }
 
   @Test
@@ -288,7 +318,8 @@ class MigrationTest {
     }
     result(copy.compact(3, true));
     assertThat(migrate(line -> {}, () -> lines.size() > 1)).isEqualTo(4);
-    assertThat(lines).contains("equal at revision 4, compared without history");
+    assertThat(lines)
+        .contains("keys verified up to revision 4, compared without history, 0 behind");
     result(source.compact(4, true));
     result(source.put("c", "1"));
     assertThat(migrate()).isEqualTo(5);
@@ -321,7 +352,7 @@ class MigrationTest {
             writeAndCompact(migration.get());
           }
         }));
-    assertThat(migration.get().runFenced(() -> true).toString()).matches("revision 5, hash \\w+");
+    assertThat(migration.get().run(() -> true).toString()).matches("revision 5, hash \\w+");
   }
 
   @Test
@@ -343,7 +374,7 @@ class MigrationTest {
   void doesNotRepeatALongComparisonWhileWritersAreStopped() throws Exception {
     comparisonMax = Duration.ZERO;
     BooleanSupplier enterAfterAWrite = () -> result(source.put("a", "1")) != null;
-    assertThat(migration(line -> {}).runFenced(enterAfterAWrite).toString())
+    assertThat(migration(line -> {}).run(enterAfterAWrite).toString())
         .matches("revision 2, hash \\w+ at revision 1 and the same changes since");
   }
 
@@ -413,7 +444,7 @@ class MigrationTest {
   }
 
   @Test
-  void goesOnAfterRevisionsThatWereAppliedWithoutAResponse() {
+  void goesOnAfterRevisionsThatWereAppliedWithoutAResponse() throws Exception {
     List<List<MvccKeyValue>> revisions = history(new Random(2), 40);
     result(copy.txn(ClusterCopy.batch(revisions).get(0)));
     try (ClusterCopy keys = new ClusterCopy(source, to("copy"), new LeaseCopy(source, copy))) {
@@ -427,60 +458,94 @@ class MigrationTest {
 
   @Test
   void saysWhatItWaitsFor() throws Exception {
-    Iterator<String> late = List.of("a", "b").iterator();
     result(source.put("first", "1"));
-    Consumer<String> writer =
-        line -> {
-          if (line.startsWith("waiting for the last")
-              || line.startsWith("copied up to revision 3")) {
-            result(source.put(late.next(), "1"));
-          }
-        };
-    assertThat(migrate(writer, () -> waits.size() > 2)).isEqualTo(4);
+    assertThat(migrate(line -> {}, () -> waits.size() > 2)).isEqualTo(2);
     assertThat(waits)
         .containsExactly(
             "waiting for the copy at copy",
             "waiting for all members of both clusters, and comparing their keys",
-            "waiting for you: stop all writers of the source, and press Enter",
-            "waiting for the last revisions of the source, and comparing both clusters",
-            "waiting for the writers of the source to stop; one wrote \"a\"");
+            "waiting for you: press Enter to fence the source against writes",
+            "waiting for the last revisions of the source, and comparing both clusters");
+    assertThat(lines).noneMatch(line -> line.contains("equal"));
+  }
+
+  /** A migration after its cutover, with a lock that {@code lease} holds in the source. */
+  private Migration cutOverWithLock(long lease) throws Exception {
+    result(source.put(Put.of("lock", "holder").withLease(lease)));
+    Migration migration = migration(line -> {});
+    migration.run(() -> true);
+    return migration;
   }
 
   @Test
-  void failsIfTheSourceIsWrittenAfterTheCutover() throws Exception {
-    Migration migration = migration(line -> {});
-    migration.run(() -> true);
-    migration.watchSource(() -> true);
+  void keepsALockInTheCopyForAsLongAsItsHolderRenewsItInTheSource() throws Exception {
+    Lease held = result(source.lease(Duration.ofSeconds(6)));
+    Migration migration = cutOverWithLock(held.id());
+    // This one expires later than the lock would.
+    long witness = result(copy.leases().grant(Duration.ofSeconds(7)));
+    migration.keepLeases(
+        () -> {
+          if (held.isHeld() && !result(copy.leases().list()).contains(witness)) {
+            assertThat(result(copy.get("lock"))).isPresent();
+            held.abandon();
+          }
+          return false;
+        },
+        line -> {});
+    assertThat(held.isHeld()).as("the lock when migrate ends").isFalse();
+    await().until(() -> result(copy.get("lock")).isEmpty());
+  }
+
+  @Test
+  void renewsALeaseAgainAfterTheCopyWasDownForLongerThanItsTtl() throws Exception {
+    result(copy.leases().grant(7, Duration.ofSeconds(6)));
+    LeaseCopy leases = new LeaseCopy(source, copy);
+    leases.keepPresent();
+    Lease sameLease = result(copy.leases().keep(7));
+    members.get("copy").close();
+    await().until(() -> !sameLease.isHeld());
+    restartCopy();
+    long witness = result(copy.leases().grant(Duration.ofSeconds(9)));
+    await()
+        .until(() -> {
+          leases.resume();
+          return !result(copy.leases().list()).contains(witness);
+        });
+    assertThat(result(copy.leases().list())).containsExactly(7L);
+  }
+
+  @Test
+  void takesOnlyTheOperatorsWordThatASilentSourceHasStopped() throws Exception {
+    Migration migration = cutOverWithLock(result(source.leases().grant(HOUR)));
+    List<String> told = new ArrayList<>();
+    migration.keepLeases(
+        () -> told.size() != 1,
+        line -> {
+          told.add(line);
+          members.get("source").close();
+        });
+    assertThat(told.getFirst()).contains("the source still has them");
+    assertThat(told.getLast()).contains("the source may still have them");
+  }
+
+  @Test
+  void failsIfTheSourceStaysSilentWithoutTheOperatorsWord() throws Exception {
+    silenceMax = Duration.ZERO;
+    Migration migration = cutOverWithLock(result(source.leases().grant(HOUR)));
+    members.get("source").close();
+    assertThatThrownBy(() -> migration.keepLeases(() -> false, line -> {}))
+        .hasMessageEndingWith("make sure that all its members are stopped");
+  }
+
+  @Test
+  void failsIfTheFenceIsLiftedAfterTheCutover() throws Exception {
+    Migration migration = cutOverWithLock(result(source.leases().grant(HOUR)));
+    Fence fence = new Fence(source.maintenance());
+    fence.lift();
     result(source.put("late", "1"));
-    String why = "a client still writes to the source: its changes from revision 2 on are MISSING";
-    assertThatThrownBy(() -> migration.watchSource(() -> true)).hasMessageStartingWith(why);
-    assertThatThrownBy(() -> migration.watchSource(() -> false))
-        .hasMessageStartingWith(why)
-        .hasMessageContaining("beginning with \"late\"");
-  }
-
-  @Test
-  void takesNoExpiryForAWriteAndLeavesTheLeasesOfTheCopyToTheirClients() throws Exception {
-    Client holder = connect("source");
-    open.add(0, holder);
-    Lease held = result(holder.leases().keep(result(holder.leases().grant(Duration.ofSeconds(8)))));
-    result(source.put(Put.of("k", "v").withLease(held.id())));
-    Migration migration = migration(line -> {});
-    migration.run(() -> true);
-    held.abandon();
-    // This one would expire later in the source.
-    long witness = result(source.leases().grant(Duration.ofSeconds(9)));
-    migration.watchSource(() -> !result(source.leases().list()).contains(witness));
-    await().until(() -> result(copy.get("k")).isEmpty());
-  }
-
-  @Test
-  void failsIfTheSourceCannotConfirmTheCutover() throws Exception {
-    Migration migration = migration(line -> {});
-    migration.run(() -> true);
-    source.close();
-    assertThatThrownBy(() -> migration.watchSource(() -> true))
-        .hasMessageContaining("a write after revision 1 may be missing");
+    fence.raise();
+    assertThatThrownBy(() -> migration.keepLeases(() -> false, line -> {}))
+        .hasMessageContaining("its changes after revision 2 are missing in the copy");
   }
 
   private void assertFenced() {
@@ -493,7 +558,7 @@ class MigrationTest {
   void fenceStopsAllWritesUntilItIsLifted() throws Exception {
     result(source.leases().grant(1, HOUR));
     BooleanSupplier enterAfterAWrite = () -> result(source.put("a", "1")) != null;
-    assertThat(migration(line -> {}).runFenced(enterAfterAWrite).revision()).isEqualTo(2);
+    assertThat(migration(line -> {}).run(enterAfterAWrite).revision()).isEqualTo(2);
     assertFenced();
     assertThat(result(copy.maintenance().alarms())).isEmpty();
 
@@ -506,12 +571,12 @@ class MigrationTest {
   @Test
   void failureLiftsOnlyAFenceOfTheSameRun() {
     result(source.auth().addRole("r"));
-    assertThatThrownBy(() -> migration(line -> {}).runFenced(() -> true))
+    assertThatThrownBy(() -> migration(line -> {}).run(() -> true))
         .hasMessageStartingWith("the clusters differ");
     result(source.leases().grant(1, HOUR));
 
     new Fence(source.maintenance()).raise();
-    assertThatThrownBy(() -> migration(line -> {}).runFenced(() -> true))
+    assertThatThrownBy(() -> migration(line -> {}).run(() -> true))
         .hasMessageStartingWith("the clusters differ");
     assertFenced();
   }
@@ -524,7 +589,7 @@ class MigrationTest {
             new Fence(source.maintenance()).lift();
           }
         };
-    assertThatThrownBy(() -> migration(operator).runFenced(() -> true))
+    assertThatThrownBy(() -> migration(operator).run(() -> true))
         .hasMessageStartingWith("somebody has lifted the fence");
   }
 
