@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.client.ClientException;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.KvStore;
@@ -76,7 +77,16 @@ public final class BaseSaver implements Backup.Bases {
     long index = cluster.appliedIndex();
     for (int attempt = 1; ; attempt++) {
       begun.set(null);
-      snapshots.save(file, () -> begun.compareAndSet(null, clock.instant()));
+      try {
+        snapshots.save(file, () -> begun.compareAndSet(null, clock.instant()));
+      } catch (BackupException e) {
+        if (attempt == ATTEMPTS_MAX || !(e.getCause() instanceof ClientException.Unavailable)) {
+          throw e;
+        }
+        // The member may be restarting, and this call waits for the cluster.
+        revision = cluster.revision();
+        continue;
+      }
       Saved saved = read(file);
       Optional<String> fault = fault(saved, revision, index);
       if (fault.isEmpty()) {

@@ -23,18 +23,26 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
-/** Reads what a running cluster has written. All methods block. */
+/**
+ * Reads what a running cluster has written. While it follows the changes, it may have their only
+ * copy, so it waits for a cluster that does not respond. All methods block.
+ */
 public final class ClusterHistory implements Backup.History {
-  /** The longest time without a change, while the cluster has more. */
-  private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+  /** How long a run that follows the changes waits for the cluster by default. */
+  public static final Duration OUTAGE_MAX = Duration.ofMinutes(10);
+
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
 
   /** How often the times of new revisions are asked for. */
   private static final Duration TIMES_INTERVAL = Duration.ofSeconds(2);
@@ -60,12 +68,18 @@ public final class ClusterHistory implements Backup.History {
       return quick();
     }
 
+    /** How long the cluster may leave calls, or a watch that lags, without a response. */
+    default Duration outageMax() {
+      return OUTAGE_MAX;
+    }
+
     /** Hears of a call of the patient client. */
     default void onLongCall() {}
   }
 
   private final Clients clients;
   private final LongFunction<SpoolFiles> spools;
+  private volatile boolean isFollowing;
 
   /** The history of the cluster that {@code clients} call; changes wait in {@code workDir}. */
   public ClusterHistory(Clients clients, Path workDir) {
@@ -79,13 +93,13 @@ public final class ClusterHistory implements Backup.History {
 
   @Override
   public long clusterId() throws BackupException {
-    return await(clients.quick().cluster().id());
+    return call(() -> clients.quick().cluster().id());
   }
 
   @Override
   public Optional<Instant> time() {
     try {
-      return Optional.of(await(clients.quick().maintenance().time()));
+      return Optional.of(call(() -> clients.quick().maintenance().time()));
     } catch (BackupException e) {
       return Optional.empty();
     }
@@ -93,12 +107,12 @@ public final class ClusterHistory implements Backup.History {
 
   @Override
   public long revision() throws BackupException {
-    return await(clients.quick().range(Range.of(ANY_KEY))).revision();
+    return call(() -> clients.quick().range(Range.of(ANY_KEY))).revision();
   }
 
   /** The size of the file of a member's store, which its snapshot has too. */
   public long storeBytes() throws BackupException {
-    return await(clients.quick().maintenance().status()).db().sizeBytes();
+    return call(() -> clients.quick().maintenance().status()).db().sizeBytes();
   }
 
   /** An index that includes all acknowledged changes; 0 if the member cannot tell. */
@@ -129,7 +143,7 @@ public final class ClusterHistory implements Backup.History {
       throws BackupException {
     try {
       clients.onLongCall();
-      return await(clients.patient().maintenance().proof(after, expected.encode(), to));
+      return call(() -> clients.patient().maintenance().proof(after, expected.encode(), to));
     } catch (BackupException e) {
       if (e.getCause() instanceof ClientException.Compacted) {
         throw new BackupException.Discontinued("revision " + after + " is compacted", e);
@@ -145,7 +159,7 @@ public final class ClusterHistory implements Backup.History {
 
   @Override
   public boolean hasUsers(AuthState auth) throws BackupException {
-    return await(clients.quick().auth().status())
+    return call(() -> clients.quick().auth().status())
         .equals(new Auth.Status(auth.isEnabled(), auth.revision()));
   }
 
@@ -160,6 +174,7 @@ public final class ClusterHistory implements Backup.History {
     Followed changes =
         new Followed(
             ChangeSpool.follow(clients.quick(), files, present, Backup.REVISION_BYTES_MAX), times);
+    isFollowing = true;
     Daemons.start("revision-times", changes::followTimes);
     return changes;
   }
@@ -172,12 +187,12 @@ public final class ClusterHistory implements Backup.History {
 
     @Override
     public long now() throws BackupException {
-      return await(clients.quick().maintenance().time()).getEpochSecond();
+      return call(() -> clients.quick().maintenance().time()).getEpochSecond();
     }
 
     @Override
     public long revisionAt(long second) throws BackupException {
-      return await(clients.quick().maintenance().revisionAt(Instant.ofEpochSecond(second)));
+      return call(() -> clients.quick().maintenance().revisionAt(Instant.ofEpochSecond(second)));
     }
   }
 
@@ -209,7 +224,7 @@ public final class ClusterHistory implements Backup.History {
 
     @Override
     public List<Backup.Step> steps(long after, long to) throws BackupException {
-      for (long seen = files.last(); !files.await(to, SILENCE_MAX); seen = files.last()) {
+      for (long seen = files.last(); !files.await(to, clients.outageMax()); seen = files.last()) {
         if (files.last() == seen) {
           throw silent();
         }
@@ -250,7 +265,8 @@ public final class ClusterHistory implements Backup.History {
       for (long reached = after; reached < to; ) {
         List<MvccKeyValue> pairs = new ArrayList<>();
         for (long bytes = 0; reached < to && bytes < BATCH_BYTES; ) {
-          for (MvccKeyValue pair : reader.next(SILENCE_MAX).orElseThrow(ClusterHistory::silent)) {
+          for (MvccKeyValue pair :
+              reader.next(clients.outageMax()).orElseThrow(ClusterHistory.this::silent)) {
             pairs.add(pair);
             bytes += pair.heapBytes();
             reached = pair.modRevision();
@@ -268,13 +284,15 @@ public final class ClusterHistory implements Backup.History {
 
     @Override
     public void close() {
+      isFollowing = false;
       closed.countDown();
       spool.close();
     }
   }
 
-  private static BackupException silent() {
-    return new BackupException("no member has sent changes for " + SILENCE_MAX.toSeconds() + " s");
+  private BackupException silent() {
+    return new BackupException(
+        "no member has sent changes for " + clients.outageMax().toSeconds() + " s");
   }
 
   /** Writes the leases of {@code pairs} that are not {@code known}, and adds them to these. */
@@ -286,19 +304,49 @@ public final class ClusterHistory implements Backup.History {
     List<Long> ids =
         pairs.stream().map(MvccKeyValue::lease).filter(id -> id != 0 && known.add(id)).toList();
     for (int at = 0; at < ids.size(); at += QUERIES_MAX) {
-      List<CompletionStage<Leases.Info>> queries =
-          ids.subList(at, Math.min(at + QUERIES_MAX, ids.size())).stream()
-              .map(id -> clients.quick().leases().timeToLive(id, false))
-              .toList();
-      for (CompletionStage<Leases.Info> query : queries) {
-        Leases.Info lease = await(query);
+      List<Long> some = ids.subList(at, Math.min(at + QUERIES_MAX, ids.size()));
+      for (Leases.Info lease : call(() -> query(some))) {
         long ttl = lease.exists() ? lease.granted().toSeconds() : HistoryRecord.Lease.ENDED;
         PartReader.write(new HistoryRecord.Lease(lease.id(), ttl).encode(), out);
       }
     }
   }
 
-  private <T> T await(CompletionStage<T> stage) throws BackupException {
+  private CompletionStage<List<Leases.Info>> query(List<Long> ids) {
+    Leases leases = clients.quick().leases();
+    List<CompletableFuture<Leases.Info>> queries =
+        ids.stream().map(id -> leases.timeToLive(id, false).toCompletableFuture()).toList();
+    return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> queries.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** Makes a call that has no effect, and so can be repeated. */
+  private <T> T call(Supplier<CompletionStage<T>> call) throws BackupException {
+    OptionalLong failedNanos = OptionalLong.empty();
+    try {
+      while (true) {
+        try {
+          return await(call.get());
+        } catch (BackupException e) {
+          long since = failedNanos.orElseGet(System::nanoTime);
+          failedNanos = OptionalLong.of(since);
+          boolean mayWait = System.nanoTime() - since < clients.outageMax().toNanos();
+          boolean isOutage =
+              e.getCause() instanceof ClientException.Unavailable
+                  || e.getCause() instanceof TimeoutException;
+          if (!isFollowing || !isOutage || !mayWait) {
+            throw e;
+          }
+          Thread.sleep(RETRY_PAUSE);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new BackupException("interrupted", e);
+    }
+  }
+
+  private <T> T await(CompletionStage<T> stage) throws BackupException, InterruptedException {
     try {
       return LongCall.await(stage, () -> clients.quick().range(Range.of(ANY_KEY)));
     } catch (TimeoutException e) {
@@ -306,9 +354,6 @@ public final class ClusterHistory implements Backup.History {
     } catch (ExecutionException e) {
       Throwable cause = ClientException.unwrap(e);
       throw new BackupException(String.valueOf(cause.getMessage()), cause);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new BackupException("interrupted", e);
     }
   }
 }

@@ -54,6 +54,11 @@ final class BackupClients implements ClusterHistory.Clients, AutoCloseable {
   }
 
   @Override
+  public Duration outageMax() {
+    return member.timeoutOr(ClusterHistory.OUTAGE_MAX);
+  }
+
+  @Override
   public void onLongCall() {
     onLongCall.run();
   }

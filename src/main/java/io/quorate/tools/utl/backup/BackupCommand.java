@@ -23,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -223,7 +224,8 @@ public final class BackupCommand implements Callable<Integer> {
             bar().show(bytes, total);
           });
     } catch (CommandException e) {
-      throw new BackupException(String.valueOf(e.getMessage()), e);
+      throw new BackupException(
+          String.valueOf(e.getMessage()), Objects.requireNonNullElse(e.getCause(), e));
     }
     bar().begin("verifying the snapshot");
   }
