@@ -15,8 +15,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: quorate
-  # Scaled to zero, the volumes are all that is left of the cluster. The component delete-volumes
-  # deletes them on a scale-down.
+  # Scaled to zero, the volumes are all that is left of the cluster.
   persistentVolumeClaimRetentionPolicy:
     whenScaled: Retain
     whenDeleted: Retain

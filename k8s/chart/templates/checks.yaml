@@ -79,6 +79,15 @@ selects the name "etcd" and the instance. A member checks the contents of its vo
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* Under that name, this chart would select the pods and claims of any such release. */}}
+{{- if eq $name "etcd" }}
+{{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+{{- $labels := .metadata.labels | default dict }}
+{{- if and (hasPrefix "data-" .metadata.name) (eq (get $labels "app.kubernetes.io/name") "etcd") (hasKey $labels "app.kubernetes.io/instance") }}
+{{- fail (printf "the claim %s of another StatefulSet has the name label etcd, which this release would select; choose another fullnameOverride" .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 
 {{- /* The members know each other by URLs, which are stored on the volumes. */}}

@@ -267,6 +267,14 @@ class ChartIT {
   }
 
   @Test
+  void theNameLabelOfAnotherStatefulSetIsRefused() throws IOException {
+    createClaim("data-shop-etcd-0", BITNAMI_LABELS);
+    assertThat(failed(helm("install", "a", CHART, "--set=fullnameOverride=etcd")))
+        .contains("data-shop-etcd-0 of another StatefulSet has the name label etcd");
+    passed(helm("install", "a", CHART));
+  }
+
+  @Test
   void ownClaimsAreAccepted() throws IOException {
     createClaim("data-etcd-0", "app.kubernetes.io/name: etcd");
     createClaim("data-etcd-1", "app.kubernetes.io/name: other");

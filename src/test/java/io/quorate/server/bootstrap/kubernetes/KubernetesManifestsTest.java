@@ -248,14 +248,9 @@ class KubernetesManifestsTest {
   }
 
   @Test
-  void volumesAreKeptUnlessAComponentDeletesThem() {
+  void volumesAreKept() {
     assertThat(set.at("spec", "persistentVolumeClaimRetentionPolicy").value())
         .isEqualTo(Map.of("whenScaled", "Retain", "whenDeleted", "Retain"));
-    Node component = documents(K8S.resolve("components/delete-volumes/kustomization.yaml")).get(0);
-    Node patch = component.at("patches").items().get(0);
-    assertThat(patch.at("target", "name").text()).isEqualTo(set.at("metadata", "name").text());
-    assertThat(patch.at("patch").text())
-        .contains("path: /spec/persistentVolumeClaimRetentionPolicy/whenScaled\n", "value: Delete");
   }
 
   @Test
