@@ -125,7 +125,7 @@ startFromSnapshot:
   existingClaim: ""
   # A snapshot of Quorate or etcd. If empty, the latest backup of disasterRecovery.
   snapshotFilename: ""
-  # For the restore, such as --time=2026-12-24T02:00:00Z.
+  # For the restore, such as --time=2026-12-24T02:00:00Z, or the flag that a refusal names.
   extraFlags: []
 
 # The service for clients. It also takes clusterIP, externalIPs, externalTrafficPolicy,

@@ -27,14 +27,9 @@ fi
 # Fails now if the mark cannot be written.
 touch "$mark.part"
 rm -rf "$data/member.part"
+# An image that would not bump the revision by itself refuses --mark-compacted.
 # shellcheck disable=SC2086 # flags are words
-set -- --name="$pod" --data-dir="$data" --initial-cluster="$pod=$url" \
-  --initial-advertise-peer-urls="$url" --initial-cluster-token="$cluster" \
-  --bump-revision=1000000000 --mark-compacted $extra
-if [ -z "$file" ]; then
-  quorate utl backup restore --target="$claim" --work-dir="${data%/*}" "$@"
-else
-  # Images up to 0.3.0 need the second command for etcd's format.
-  quorate utl snapshot restore "$claim/$file" "$@" || quorate utl import "$claim/$file" "$@"
-fi
+quorate utl backup restore --target="$claim/$file" --work-dir="${data%/*}" \
+  --name="$pod" --data-dir="$data" --initial-cluster="$pod=$url" \
+  --initial-advertise-peer-urls="$url" --initial-cluster-token="$cluster" --mark-compacted $extra
 mv "$mark.part" "$mark"

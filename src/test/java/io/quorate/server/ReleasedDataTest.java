@@ -222,6 +222,9 @@ class ReleasedDataTest {
         "restore",
         "--target=" + dir.resolve("chain"),
         "--work-dir=" + dir,
+        "--bump-revision=0",
+        // The first format has only the users of its base.
+        release == ReleasedData.BEFF47E1 ? "--users=earlier" : "--skip-row-check=false",
         "--data-dir=" + restored);
     try (TestMember member = TestMember.start(dir, "--data-dir=" + restored);
         Client client = client(member)) {
@@ -241,8 +244,9 @@ class ReleasedDataTest {
     ReleasedData.AT_861DB583.unzip("chain.zip", dir);
     assertThat(UtlRun.ok("backup", "verify", target)).doesNotContain("--cluster-id");
     ReleasedData.AT_6BCEE727.unzip("chain.zip", dir);
+    assertThat(UtlRun.ok("backup", "verify", target)).contains("pass --cluster-id");
     assertThat(UtlRun.of("backup", "restore", target, "--time=2027-01-03T00:00:00Z").text())
-        .contains("to use those of another cluster, pass --cluster-id", "the first backup is from");
+        .contains("several clusters; choose with --cluster-id");
   }
 
   @Test

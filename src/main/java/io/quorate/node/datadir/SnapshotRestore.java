@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Restores a snapshot, or the store of etcd, into the data directory of one member of a new
@@ -40,11 +41,16 @@ public final class SnapshotRestore {
    * @param source what the store is made from
    * @param dataDir the data directory; it must not exist, or be empty
    * @param cluster the new cluster
-   * @param bumpRevision how many revisions to skip; if above 0, the revisions up to the last
-   *     skipped one are compacted
+   * @param bumpRevision given the revision of the source, how many revisions to skip; if above 0,
+   *     the revisions up to the last skipped one are compacted
    */
   public record Request(
-      StoreSource source, Path dataDir, ClusterFlags cluster, long bumpRevision) {}
+      StoreSource source, Path dataDir, ClusterFlags cluster, LongUnaryOperator bumpRevision) {
+    /** A request that skips a fixed number of revisions. */
+    public Request(StoreSource source, Path dataDir, ClusterFlags cluster, long bump) {
+      this(source, dataDir, cluster, revision -> bump);
+    }
+  }
 
   /**
    * The new cluster, as flags describe it.
@@ -169,12 +175,13 @@ public final class SnapshotRestore {
     Path store = member.resolve(DataDir.STORE);
     DataDir.create(store);
     Bytes digest = source.writeTo(store, progress);
-    RestoredStore.bootstrap(
-        store,
-        initialMembers.stream().map(MemberIdentity.InitialMember::toMember).toList(),
-        request.bumpRevision());
+    long bump =
+        RestoredStore.bootstrap(
+            store,
+            initialMembers.stream().map(MemberIdentity.InitialMember::toMember).toList(),
+            request.bumpRevision());
     MemberIdentity identity =
-        new MemberIdentity(clusterId(digest), self.id(), request.cluster().name());
+        new MemberIdentity(clusterId(digest, bump), self.id(), request.cluster().name());
     IdentityFile.write(
         member, new DataDir.Owner(identity, initialMembers), FormatVersions.DATA_DIR);
     Files.createFile(member.resolve(DataDir.RESTORED));
@@ -186,9 +193,9 @@ public final class SnapshotRestore {
    * Depends on the snapshot and on the skipped revisions: members that differ in them must not form
    * a cluster.
    */
-  private long clusterId(Bytes digest) {
+  private long clusterId(Bytes digest, long bump) {
     return MemberIds.restoredCluster(
         initialMembers.stream().map(MemberIdentity.InitialMember::id).toList(),
-        new ByteWriter(64).putBytes(digest).putLong(request.bumpRevision()).toBytes());
+        new ByteWriter(64).putBytes(digest).putLong(bump).toBytes());
   }
 }

@@ -1,10 +1,12 @@
 package io.quorate.node.store;
 
+import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.HistoryReplay;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeLimits;
@@ -15,15 +17,18 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
- * Adds revisions to the store of a snapshot before {@link RestoredStore#bootstrap}. The memory is
- * bounded by checkpoints. After an exception the store must be discarded. For one thread.
+ * Adds or removes revisions in the store of a snapshot before {@link RestoredStore#bootstrap}. The
+ * memory is bounded by checkpoints. After an exception the store must be discarded. For one thread.
  */
 public final class RestoredHistory implements AutoCloseable {
   private final Path dir;
   private final LmdbStore disk;
-  private final HistoryReplay replay;
+  private HistoryReplay replay;
   private DiskView view;
 
   /**
@@ -39,9 +44,40 @@ public final class RestoredHistory implements AutoCloseable {
       disk.close();
       throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
     }
-    this.view = disk.openView();
-    this.replay = new HistoryReplay(meta, view, disk.diskBytes());
+    begin(meta);
+  }
+
+  private void begin(StoreMeta meta) {
+    view = disk.openView();
+    replay = new HistoryReplay(meta, view, disk.diskBytes());
     replay.beginBatch(view);
+  }
+
+  /** Removes the revisions above {@code revision}, which is not compacted, before any change. */
+  public void rewind(long revision) throws IOException {
+    view.close();
+    try {
+      disk.rewind(revision);
+    } catch (DiskFullException e) {
+      throw e.getCause();
+    } finally {
+      begin(Objects.requireNonNull(disk.meta()));
+    }
+  }
+
+  /** The leases that have keys on disk but do not exist, as after {@link #rewind}. */
+  public SortedSet<Long> missingLeases() {
+    SortedSet<Long> missing = new TreeSet<>();
+    view.scan(
+        SystemTable.LEASE_KEY,
+        Bytes.EMPTY,
+        (key, value) -> {
+          if (!hasLease(key.longAt(0))) {
+            missing.add(key.longAt(0));
+          }
+          return true;
+        });
+    return missing;
   }
 
   /** The newest revision. */

@@ -12,6 +12,7 @@ import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The store of a member of a new cluster that starts from a snapshot.
@@ -34,17 +35,18 @@ public final class RestoredStore {
    * restart with their full TTL, since they may have been renewed after the snapshot. Blocks.
    *
    * @param members all members of the new cluster
-   * @param bump how many revisions are skipped, at least 0, so that no revision that a client may
-   *     know is used twice. If it is positive, all revisions up to the last skipped one are
-   *     compacted
+   * @param bump given the revision of the store, how many revisions are skipped, at least 0, so
+   *     that no revision that a client may know is used twice. If it is positive, all revisions up
+   *     to the last skipped one are compacted
+   * @return that number
    * @throws BadSnapshotException if there are not so many revisions, or the store is not one of
    *     Quorate
    * @throws IllegalArgumentException if a later version wrote the store
    * @throws IOException if the store cannot be opened or written
    */
-  public static void bootstrap(Path dir, Collection<ClusterMember> members, long bump)
+  public static long bootstrap(Path dir, Collection<ClusterMember> members, LongUnaryOperator bump)
       throws IOException {
-    write(dir, members, bump, BOOTSTRAP_TERM, Incarnation.UNKNOWN);
+    return write(dir, members, bump, BOOTSTRAP_TERM, Incarnation.UNKNOWN);
   }
 
   /**
@@ -53,17 +55,22 @@ public final class RestoredStore {
    */
   public static void continueCluster(
       Path dir, Collection<ClusterMember> members, long term, long incarnation) throws IOException {
-    write(dir, members, 0, Math.max(BOOTSTRAP_TERM, term), incarnation);
+    write(dir, members, revision -> 0, Math.max(BOOTSTRAP_TERM, term), incarnation);
   }
 
-  private static void write(
-      Path dir, Collection<ClusterMember> members, long bump, long term, long incarnation)
+  private static long write(
+      Path dir,
+      Collection<ClusterMember> members,
+      LongUnaryOperator skipped,
+      long term,
+      long incarnation)
       throws IOException {
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
       StoreMeta before = disk.meta();
       if (before == null) {
         throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
       }
+      long bump = skipped.applyAsLong(before.revision());
       if (bump < 0 || bump > Long.MAX_VALUE / 2 - before.revision()) {
         throw new BadSnapshotException(
             "--bump-revision is " + Long.toUnsignedString(bump) + ", beyond the last revision");
@@ -82,6 +89,7 @@ public final class RestoredStore {
               bump > 0 ? revision : before.compacted(),
               0,
               InitialStore.membership(members)));
+      return bump;
     }
   }
 }

@@ -355,6 +355,18 @@ public final class LmdbStore implements AutoCloseable {
   }
 
   /**
+   * Removes the revisions above {@code revision}, which is not compacted, and their times. Leases
+   * and users stay as they are. Only for a store that no member uses.
+   */
+  public void rewind(long revision) {
+    new Rollback(this).lowerRevision(revision);
+    try (DiskView view = openView()) {
+      readMeta(view);
+    }
+    diskBytes = new Rollback(this).run();
+  }
+
+  /**
    * Declares the log lost, durably: the next start begins a new one after this store, as after a
    * snapshot that was just installed. Only for a sole member.
    */

@@ -1,14 +1,17 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Check;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.log.LongWork;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +38,37 @@ final class Rollback {
     this.store = store;
     this.generation = store.generation();
     this.writer = new LmdbWriter(generation);
+  }
+
+  /** Makes the rows above {@code revision} such rows, and removes their times. */
+  void lowerRevision(long revision) {
+    StoreMeta state = Objects.requireNonNull(store.meta());
+    Check.that(state.compacted() <= revision, "revision %d is compacted", revision);
+    try (DiskView view = store.openView()) {
+      generation.write(txn -> {
+        // The first of these rows has the time of the revision itself.
+        List<Bytes> own = new ArrayList<>(1);
+        view.scanFrom(
+            SystemTable.TIME,
+            Bytes.ofLong(revision),
+            (key, value) -> {
+              writer.putTable(txn, SystemTable.TIME, key, null);
+              return !own.isEmpty() || own.add(value);
+            });
+        own.forEach(row ->
+            RevisionTimes.endedAt(revision, Bytes.ofLong(Long.MAX_VALUE), row)
+                .forEach((key, value) -> writer.putTable(txn, SystemTable.TIME, key, value)));
+        writer.putState(
+            txn,
+            new StoreMeta(
+                state.appliedIndex(),
+                state.appliedTerm(),
+                revision,
+                state.compacted(),
+                state.digest(),
+                state.membership()));
+      });
+    }
   }
 
   /** Removes all such rows; returns what the others count against the quota, in bytes. */
@@ -70,7 +104,7 @@ final class Rollback {
       for (RevisionRow row = last(view);
           row != null && row.main() > state.revision() && removedBytes[0] < STEP_BYTES_MAX;
           row = last(view)) {
-        undo(txn, row, superseded(view, row));
+        undo(txn, row, superseded(view, row, state.compacted()));
         removedBytes[0] += row.countedBytes();
       }
       writer.putState(txn, state);
@@ -95,13 +129,14 @@ final class Rollback {
     }
   }
 
-  private static @Nullable RevisionRow superseded(LmdbView view, RevisionRow row) {
+  private static @Nullable RevisionRow superseded(LmdbView view, RevisionRow row, long compacted) {
     Revision previous = row.previous();
     if (previous == null) {
       return null;
     }
     RevisionRow found = view.at(previous);
-    if (found == null) {
+    // A key that was created again before a compaction links to a tombstone that is gone.
+    if (found == null && (row.kv().version() != 1 || previous.main() > compacted)) {
       throw new CorruptStoreException(
           "revision " + row.revision() + " supersedes " + previous + ", which does not exist");
     }

@@ -377,8 +377,10 @@ public final class Backup {
     BackupPart last = chain.last();
     try {
       Fingerprint start = endOf(chain);
+      // A proof may take minutes, and shows the keys and users of its beginning.
+      Instant begun = clock.instant();
       Maintenance.Proof proof = prove(last, last.revision(), start, 0);
-      BackupPart part = last.next(proof.revision(), after(latest, clock.instant()));
+      BackupPart part = last.next(proof.revision(), after(latest, begun));
       PartHead head =
           new PartHead(
               start,
@@ -451,29 +453,37 @@ public final class Backup {
 
   /** Adds a part for each step; returns the last one. */
   private Stored append(
-      Stored from, Changes changes, List<Step> steps, Reached end, Consumer<BackupPart> listener)
+      Stored from, Changes changes, List<Step> all, Reached end, Consumer<BackupPart> listener)
       throws IOException {
+    // A restore relies on the users of each part, which are unknown amid their changes.
+    boolean areUsersSame =
+        AuthCodec.encode(end.auth()).equals(AuthCodec.encode(from.head().auth()));
+    List<Step> steps = areUsersSame ? all : List.of(joined(all));
     Stored last = from;
     for (int i = 0; i < steps.size(); i++) {
       Step step = steps.get(i);
       boolean isEnd = i == steps.size() - 1;
       Instant time = isEnd ? end.time() : timeOf(step, end.time());
       BackupPart part = last.part().next(step.revision(), after(last.part().time(), time));
-      // Any of these keys may have been written under an authentication that is enabled by the end.
-      AuthState before = last.head().auth();
-      boolean isLocked = end.auth().isEnabled() && !before.isEnabled();
       PartHead head =
           new PartHead(
               last.head().end(),
               from.head().end().plus(step.growth()),
               // A restore to any revision of the part compacts here.
               Math.min(end.compacted(), part.after()),
-              isEnd || isLocked ? end.auth() : before,
+              end.auth(),
               step.times());
       last = store(part, head, out -> changes.write(part.after(), part.revision(), out));
       listener.accept(part);
     }
     return last;
+  }
+
+  private static Step joined(List<Step> steps) {
+    return new Step(
+        steps.getLast().revision(),
+        steps.getLast().growth(),
+        steps.stream().flatMap(step -> step.times().stream()).toList());
   }
 
   /** The end of the last second of {@code step}, unless that is unknown or after {@code limit}. */

@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.auth.AuthState;
 import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
@@ -9,16 +10,22 @@ import io.quorate.platform.files.SteadyOutput;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
-/** The store at one revision of a chain: the base, and the changes up to that revision. */
+/**
+ * The store at one revision of a chain: the base with the changes up to that revision, or without
+ * its own later ones.
+ */
 public final class BackupSource implements StoreSource {
   private final BackupFiles files;
   private final RestorePoint point;
+  private final BackupPart users;
   private final List<BackupPart> changes;
   private final SnapshotSource base;
   private final Consumer<String> notes;
@@ -27,23 +34,30 @@ public final class BackupSource implements StoreSource {
   /**
    * The store at {@code point}.
    *
-   * @param base the file to create for the base
+   * @param users the backup whose users and roles it gets
+   * @param base the file for the copy of the base, unless {@link PointSearch} has made that
    * @param notes gets a line that says which users the store has
    */
   public BackupSource(
-      BackupFiles files, RestorePoint point, SnapshotSource base, Consumer<String> notes) {
-    this(files, point, point.changes(), base, notes);
+      BackupFiles files,
+      RestorePoint point,
+      BackupPart users,
+      SnapshotSource base,
+      Consumer<String> notes) {
+    this(files, point, users, point.changes(), base, notes);
   }
 
   /** The same by way of {@code changes}, which may include all those without writes. */
   BackupSource(
       BackupFiles files,
       RestorePoint point,
+      BackupPart users,
       List<BackupPart> changes,
       SnapshotSource base,
       Consumer<String> notes) {
     this.files = files;
     this.point = point;
+    this.users = users;
     this.changes = changes;
     this.base = base;
     this.notes = notes;
@@ -62,18 +76,30 @@ public final class BackupSource implements StoreSource {
 
   @Override
   public Opened open(Progress progress) throws IOException {
-    Optional<PartHead> head;
-    try (PartReader reader = files.read(point.chain().base());
-        FileChannel file =
-            FileChannel.open(path(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      head = reader.head();
-      reader.copyTo(new SteadyOutput(file), bytes -> progress.copied(bytes, 0));
+    BackupPart part = point.chain().base();
+    try {
+      if (Files.notExists(path())) {
+        copy(files, part, path(), bytes -> progress.copied(bytes, 0));
+      }
+      Optional<PartHead> head = files.head(part);
+      return new OpenBackup(base.open(progress), head);
     } catch (BackupException e) {
       throw new BadSnapshotException(String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      throw new BadSnapshotException("cannot write to " + path() + ": " + FileErrors.reason(e));
     }
-    return new OpenBackup(base.open(progress), head);
+  }
+
+  /** Copies the snapshot of {@code base} to the new file {@code to}. Blocks. */
+  static void copy(BackupFiles files, BackupPart base, Path to, LongConsumer progress)
+      throws BackupException {
+    try (PartReader reader = files.read(base);
+        FileChannel file =
+            FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      reader.copyTo(new SteadyOutput(file), progress);
+    } catch (BackupException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new BackupException("cannot write to " + to + ": " + FileErrors.reason(e), e);
+    }
   }
 
   private final class OpenBackup implements Opened {
@@ -93,8 +119,9 @@ public final class BackupSource implements StoreSource {
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
       Bytes digest = snapshot.writeTo(dir, progress).concat(Bytes.ofLong(point.revision()));
       try (RestoredHistory history = new RestoredHistory(dir)) {
-        ChainReplay replay = new ChainReplay(files, point, history, head);
-        BackupPart users = replay.run(changes, compacts, bytes -> progress.copied(bytes, 0));
+        Optional<AuthState> auth = files.head(users).map(PartHead::auth);
+        ChainReplay replay = new ChainReplay(files, point, history, head, auth);
+        replay.run(changes, compacts, bytes -> progress.copied(bytes, 0));
         notes.accept(
             "users and roles are those of %s; authentication is %s"
                 .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));

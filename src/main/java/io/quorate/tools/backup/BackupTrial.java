@@ -27,13 +27,14 @@ public final class BackupTrial {
     try (ScratchFolder scratch = new ScratchFolder(workDir, notes);
         ProgressBar bar = ProgressBar.inLines(notes, "restoring " + chain.base().name())) {
       RestorePoint point = RestorePoint.endOf(chain);
-      Room.checkRestore(files, point, workDir, workDir);
+      Room.checkRestore(files, point, scratch, workDir);
       SnapshotRestore.restore(
           new SnapshotRestore.Request(
               // Then the restore reads every row, and the parts have checksums of their own.
               new BackupSource(
                   files,
                   point,
+                  chain.last(),
                   chain.changes(),
                   new SnapshotSource(scratch.snapshot(), true),
                   note -> {}),

@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
  */
 final class ChainReplay {
   /**
-   * The time to live of a lease that no backup has seen alive, in seconds. Only a restore to a
+   * The time to live of a lease that the chain has not seen alive, in seconds. Only a restore to a
    * revision before its end needs it.
    */
   private static final long ENDED_TTL_SECONDS = 60;
@@ -37,32 +37,37 @@ final class ChainReplay {
   private final RestoredHistory history;
   // Both are empty in format 1.
   private Optional<Fingerprint> keys;
-  private Optional<AuthState> auth;
-  private BackupPart authPart;
+  private final Optional<AuthState> auth;
   private long compacted = KvStore.NEVER_COMPACTED;
   private long writtenBytes;
 
   /**
    * @param history the store of the base
    * @param base the head of the base
+   * @param auth the users and roles of the point
    */
   ChainReplay(
-      BackupFiles files, RestorePoint point, RestoredHistory history, Optional<PartHead> base) {
+      BackupFiles files,
+      RestorePoint point,
+      RestoredHistory history,
+      Optional<PartHead> base,
+      Optional<AuthState> auth) {
     this.files = files;
     this.point = point;
     this.history = history;
     this.keys = base.map(PartHead::end);
-    this.auth = base.map(PartHead::auth);
-    this.authPart = point.chain().base();
+    this.auth = auth;
   }
 
   /**
-   * Applies {@code changes} up to the revision of the point; returns whose users the store has.
+   * Applies {@code changes} up to the revision of the point.
    *
    * @param progress gets the bytes of the keys and values so far, after each part
    */
-  BackupPart run(List<BackupPart> changes, boolean compacts, LongConsumer progress)
-      throws IOException {
+  void run(List<BackupPart> changes, boolean compacts, LongConsumer progress) throws IOException {
+    if (point.revision() < history.revision()) {
+      rewind();
+    }
     for (BackupPart part : changes) {
       try (PartReader reader = files.read(part)) {
         apply(part, reader);
@@ -83,7 +88,6 @@ final class ChainReplay {
     if (keys.isPresent() && !keys.get().equals(Fingerprint.of(history.view(), point.revision()))) {
       throw differs(point.chain().base());
     }
-    return authPart;
   }
 
   /** The fingerprint, the compaction and the users after {@link #run}; empty in format 1. */
@@ -108,19 +112,16 @@ final class ChainReplay {
       throw differs(part);
     }
     compacted = Math.max(compacted, head.map(PartHead::compacted).orElse(compacted));
-    if (head.isPresent() && hasUsersOfPoint(part, head.get())) {
-      auth = Optional.of(head.get().auth());
-      authPart = part;
-    }
   }
 
-  /**
-   * The users are those of the last backup before the point. But if authentication was enabled by
-   * the next one, the keys of the point may have been written under it, and must not be left open.
-   */
-  private boolean hasUsersOfPoint(BackupPart part, PartHead head) {
-    return part.revision() <= point.before().revision()
-        || (head.auth().isEnabled() && auth.filter(AuthState::isEnabled).isEmpty());
+  /** Goes back to a point in the history of the base. */
+  private void rewind() throws IOException {
+    Fingerprint growth =
+        HistoryProof.of(history.view(), point.revision(), Fingerprint.EMPTY, history.revision())
+            .end();
+    keys = keys.map(end -> end.minus(growth));
+    history.rewind(point.revision());
+    history.missingLeases().forEach(id -> history.setLease(id, ENDED_TTL_SECONDS));
   }
 
   private static BackupException differs(BackupPart part) {

@@ -55,8 +55,12 @@ final class FollowedTimes {
     long limit = cluster.revision();
     long now = cluster.now();
     long second = Math.max(Math.min(nextSecond, now), now - SECONDS_MAX);
+    // After a second whose revisions are compacted, those of the next may be from either.
+    boolean isBlind = second > nextSecond;
     for (; known < limit && second <= now + SKEW_SECONDS_MAX; second++) {
-      mark(Math.min(cluster.revisionAt(second), limit), second);
+      long last = cluster.revisionAt(second);
+      mark(Math.min(last, limit), isBlind ? RevisionTimes.UNKNOWN : second);
+      isBlind = last == RevisionTimes.UNKNOWN && second >= nextSecond + SKEW_SECONDS_MAX;
     }
     mark(limit, RevisionTimes.UNKNOWN);
     nextSecond = now - SKEW_SECONDS_MAX;

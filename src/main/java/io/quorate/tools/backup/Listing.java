@@ -34,7 +34,7 @@ public record Listing(List<BackupPart> parts, Set<String> marks, boolean hasPoli
   }
 
   /** The chains of {@code cluster}, the oldest first. */
-  List<Chain> chains(long cluster) {
+  public List<Chain> chains(long cluster) {
     return Chain.of(parts.stream().filter(part -> part.cluster() == cluster).toList());
   }
 }

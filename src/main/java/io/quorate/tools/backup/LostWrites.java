@@ -27,7 +27,8 @@ record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> no
     Listing listing = files.listing();
     List<Chain> chains = listing.chains(id);
     for (int i = chains.size() - 1; i >= 0; i--) {
-      BackupPart last = chains.get(i).last();
+      // The writes after a missing part are evidence, too.
+      BackupPart last = chains.get(i).beyond().orElse(chains.get(i).last());
       if (listing.isMarked(last)) {
         continue;
       }

@@ -1,109 +1,51 @@
 package io.quorate.tools.backup;
 
-import io.quorate.core.mvcc.RevisionTimes.TimeMark;
-import io.quorate.core.undo.TimeSearch;
+import io.quorate.base.Bytes;
+import io.quorate.core.auth.AuthCodec;
+import io.quorate.core.auth.AuthState;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
 
 /**
  * A state that can be restored.
  *
- * @param chain a chain that contains it
+ * @param chain a chain that contains it, perhaps in the history of its base
  * @param revision the revision
- * @param before the last part of the chain that was made at this point or before it
+ * @param earlier the last backup of the same history that was made at this point or before it
+ * @param later the first backup that was made at this point or after it
  */
-public record RestorePoint(Chain chain, long revision, BackupPart before) {
+public record RestorePoint(
+    Chain chain, long revision, Optional<BackupPart> earlier, BackupPart later) {
+  /** Whose users and roles to restore, if they have changed between two backups. */
+  public enum Users {
+    EARLIER,
+    LATER
+  }
+
   /**
    * The end of {@code chain}.
    *
    * @throws BackupException if later backups were made, but cannot be restored
    */
-  public static RestorePoint endOf(Chain chain) throws BackupException {
+  static RestorePoint endOf(Chain chain) throws BackupException {
     checkComplete(chain);
-    return new RestorePoint(chain, chain.revision(), chain.last());
+    return of(chain, chain.last());
   }
 
-  private static void checkComplete(Chain chain) throws BackupException {
+  /** The state that one backup of {@code chain} has seen. */
+  static RestorePoint of(Chain chain, BackupPart part) {
+    return new RestorePoint(chain, part.revision(), Optional.of(part), part);
+  }
+
+  static void checkComplete(Chain chain) throws BackupException {
     if (chain.gap().isPresent()) {
       throw new BackupException(
           "%s; --backup %s restores the last backup before it"
               .formatted(chain.gap().get(), chain.last().name()));
     }
-  }
-
-  /**
-   * A revision, in the newest chain that contains it.
-   *
-   * @throws BackupException if none does
-   */
-  public static RestorePoint ofRevision(List<Chain> chains, long revision) throws BackupException {
-    // An older chain may have another history under the revisions that a newer one has lost.
-    Chain chain =
-        chains.stream()
-            .filter(one ->
-                one.contains(revision) || (one.gap().isPresent() && revision > one.revision()))
-            .reduce((older, newer) -> newer)
-            .orElseThrow(() -> new BackupException("no backup contains revision " + revision));
-    if (!chain.contains(revision)) {
-      checkComplete(chain);
-    }
-    return new RestorePoint(
-        chain,
-        revision,
-        chain.changes().stream()
-            .filter(part -> part.revision() <= revision)
-            .reduce(chain.base(), (older, newer) -> newer));
-  }
-
-  /**
-   * The last revision that the cluster is known to have reached at {@code moment}.
-   *
-   * @param chains at least one
-   * @param warnings hears if that may be much earlier, because revisions have no time
-   * @throws BackupException if the moment is before the first backup, or its part is missing
-   */
-  public static RestorePoint ofMoment(
-      BackupFiles files, List<Chain> chains, Instant moment, Consumer<String> warnings)
-      throws IOException {
-    Instant first = chains.get(0).base().time();
-    Chain chain =
-        chains.stream()
-            .filter(one -> !one.base().time().isAfter(moment))
-            .reduce((older, newer) -> newer)
-            .orElseThrow(() ->
-                new BackupException("the first backup is from " + first + ", after " + moment));
-    Instant now = Collections.max(List.of(Instant.now(), end(chains)));
-    TimeSearch times = new TimeSearch(moment.getEpochSecond(), now.getEpochSecond());
-    BackupPart before = chain.base();
-    long revision = before.revision();
-    Reached last = new Reached(revision, false);
-    // A later part may show that a clock was wrong, so all are read.
-    for (BackupPart part : chain.changes()) {
-      if (!part.isIdle()) {
-        Reached reached = reached(files, part, moment, times);
-        last = reached.revision() > part.after() || revision == part.after() ? reached : last;
-        revision = last.revision();
-      }
-      before = revision < part.revision() || part.time().isAfter(moment) ? before : part;
-    }
-    if (times.isContradicted()) {
-      throw new BackupException(
-          "the revision of %s is unknown, since a clock was set back; give a revision instead"
-              .formatted(moment));
-    }
-    if (last.precedesUnknown()) {
-      warnings.accept(
-          "Warning: the time of the revisions after %d is unknown; using the backup of %s"
-              .formatted(revision, before.time()));
-    }
-    if (revision == chain.revision() && moment.isAfter(chain.last().time())) {
-      checkComplete(chain);
-    }
-    return new RestorePoint(chain, revision, before);
   }
 
   /**
@@ -119,58 +61,50 @@ public record RestorePoint(Chain chain, long revision, BackupPart before) {
   }
 
   /**
-   * @param precedesUnknown whether the next revision has no time, and so may be earlier, too
+   * The backup that has the users and roles of this point. Their revision counts their changes, so
+   * they had none between two backups that agree. Blocks.
+   *
+   * @throws BackupException if no backup is known to have them, and {@code choice} names none
    */
-  private record Reached(long revision, boolean precedesUnknown) {}
-
-  /**
-   * The last revision up to the end of {@code part} that is known to precede {@code moment}. The
-   * times of its revisions count for more than its own, which is by another clock.
-   */
-  private static Reached reached(
-      BackupFiles files, BackupPart part, Instant moment, TimeSearch times) throws IOException {
-    boolean isEarlier = !part.time().isAfter(moment);
-    try (PartReader changes = files.read(part)) {
-      List<TimeMark> marks = changes.head().map(PartHead::times).orElse(List.of());
-      marks.forEach(times::add);
-      long known = part.after();
-      for (int i = 0; i < marks.size(); i++) {
-        TimeMark mark = marks.get(i);
-        // The second of the moment counts only if the part was taken before the moment.
-        Instant second = Instant.ofEpochSecond(mark.unixSeconds());
-        if (!times.isKnown(mark)) {
-          continue;
-        }
-        if (isEarlier ? !second.isBefore(moment) : second.plusSeconds(1).isAfter(moment)) {
-          return new Reached(
-              known,
-              known < mark.revision() - 1
-                  || second.isAfter(part.time().plus(Backup.CLOCK_SKEW_MAX)));
-        }
-        known = i + 1 < marks.size() ? marks.get(i + 1).revision() - 1 : part.revision();
+  public BackupPart users(BackupFiles files, Optional<Users> choice) throws IOException {
+    boolean takesEarlier = choice.equals(Optional.of(Users.EARLIER));
+    Optional<Bytes> after = usersOf(files, later);
+    if (after.isEmpty()) {
+      if (takesEarlier || later.isBase()) {
+        return chain.base();
       }
-      long polled = isEarlier || !marks.isEmpty() ? 0 : polled(changes, moment);
-      known = isEarlier ? part.revision() : Math.max(known, polled);
-      return new Reached(known, known < part.revision() && polled == 0);
+      throw new BackupException(
+          "this chain has only the users and roles of %s; to restore those, add --users earlier"
+              .formatted(chain.base().time()));
     }
+    if (choice.equals(Optional.of(Users.LATER))
+        || (earlier.isEmpty() && after.get().equals(AuthCodec.encode(AuthState.INITIAL)))) {
+      return later;
+    }
+    Optional<Bytes> before = earlier.isPresent() ? usersOf(files, earlier.get()) : Optional.empty();
+    if (before.isEmpty()) {
+      throw new BackupException(
+          "the users and roles before %s are unknown; for those of that time, add --users later"
+              .formatted(later.time()));
+    }
+    if (takesEarlier || before.equals(after)) {
+      return earlier.orElseThrow();
+    }
+    throw new BackupException(
+        ("users, roles or passwords changed at an unknown time between the backups of %s and %s;"
+                + " to choose between them, add --users earlier or --users later")
+            .formatted(earlier.orElseThrow().time(), later.time()));
   }
 
-  /** The same by the moments that earlier releases have noted. */
-  private static long polled(PartReader changes, Instant moment) throws IOException {
-    long revision = 0;
-    for (var next = changes.next(); next.isPresent(); next = changes.next()) {
-      if (next.get() instanceof HistoryRecord.Moment noted
-          && noted.millis() <= moment.toEpochMilli()) {
-        revision = noted.revision();
-      }
-    }
-    return revision;
+  private static Optional<Bytes> usersOf(BackupFiles files, BackupPart part) throws IOException {
+    return files.head(part).map(head -> AuthCodec.encode(head.auth()));
   }
 
-  /** The changes that a restore reads, in order: those with writes, and that with the users. */
+  /** The changes that a restore reads, in order: those with writes, and the last compaction. */
   List<BackupPart> changes() {
     return chain.changes().stream()
-        .filter(part -> part.equals(before) || (!part.isIdle() && part.after() < revision))
+        .filter(part ->
+            earlier.equals(Optional.of(part)) || (!part.isIdle() && part.after() < revision))
         .toList();
   }
 }

@@ -24,7 +24,6 @@ import io.quorate.tools.revert.Timeline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -41,33 +40,22 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   private final ScratchFolder scratch;
   private final RestoredHistory store;
 
-  /**
-   * Restores a store in a new folder of {@code workDir}. Blocks.
-   *
-   * @param origin the source, given a file that it may create
-   */
-  public RestoredKeys(Function<Path, StoreSource> origin, Path workDir) throws IOException {
-    scratch = new ScratchFolder(workDir);
+  /** Restores {@code origin} in {@code scratch}, which is closed with this. Blocks. */
+  public RestoredKeys(StoreSource origin, ScratchFolder scratch) throws IOException {
+    this.scratch = scratch;
     StoreSource.Progress silent = (bytes, total) -> {};
-    try (StoreSource.Opened source = origin.apply(scratch.snapshot()).open(silent)) {
+    try (StoreSource.Opened source = origin.open(silent)) {
       source.writeTo(Files.createDirectory(scratch.dataDir()), silent);
       store = new RestoredHistory(scratch.dataDir());
-    } catch (IOException | RuntimeException e) {
-      scratch.close();
-      throw e;
     }
   }
 
   /** Restores {@code point}, with the revisions before it that its chain has. */
-  public RestoredKeys(BackupFiles files, RestorePoint point, Path workDir) throws IOException {
-    this(origin(files, point, workDir), workDir);
-  }
-
-  private static Function<Path, StoreSource> origin(
-      BackupFiles files, RestorePoint point, Path workDir) throws IOException {
-    Room.checkRestore(files, point, workDir, workDir);
-    return file ->
-        new BackupSource(files, point, new SnapshotSource(file, false), note -> {}).uncompacted();
+  public RestoredKeys(BackupFiles files, RestorePoint point, ScratchFolder scratch)
+      throws IOException {
+    Room.checkRestore(files, point, scratch, scratch.parent());
+    SnapshotSource base = new SnapshotSource(scratch.snapshot(), false);
+    this(new BackupSource(files, point, point.later(), base, note -> {}).uncompacted(), scratch);
   }
 
   /** The oldest revision. */

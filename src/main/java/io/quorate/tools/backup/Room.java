@@ -26,11 +26,13 @@ public final class Room {
   }
 
   /**
-   * Checks the room to restore {@code point}: for its base in {@code workDir}, and for the base
-   * with all changes in {@code dataDir}.
+   * Checks the room to restore {@code point}: for its base in {@code scratch} unless it is there,
+   * and for the base with all changes in {@code dataDir}.
    */
-  public static void checkRestore(BackupFiles files, RestorePoint point, Path workDir, Path dataDir)
+  public static void checkRestore(
+      BackupFiles files, RestorePoint point, ScratchFolder scratch, Path dataDir)
       throws IOException {
+    Path workDir = scratch.parent();
     BackupPart base = point.chain().base();
     Map<String, Long> sizes = files.target().sizes(base.chainName());
     long baseBytes = sizes.getOrDefault(base.name(), 0L);
@@ -40,9 +42,10 @@ public final class Room {
                 .filter(part -> part.revision() <= point.revision())
                 .mapToLong(part -> sizes.getOrDefault(part.name(), 0L))
                 .sum();
-    check(workDir, baseBytes, "the copy of the base");
+    long copyBytes = Files.exists(scratch.snapshot()) ? 0 : baseBytes;
+    check(workDir, copyBytes, "the copy of the base");
     if (isOneVolume(existing(workDir), existing(dataDir))) {
-      check(dataDir, baseBytes + storeBytes, "the restored store with the copy of its base");
+      check(dataDir, copyBytes + storeBytes, "the restored store with the copy of its base");
     } else {
       check(dataDir, storeBytes, "the restored store");
     }

@@ -28,6 +28,7 @@ public final class ScratchFolder implements AutoCloseable {
   /** Gets its one byte when it is locked: an empty one belongs to a folder that is being made. */
   private static final String LOCK = "lock";
 
+  private final Path parent;
   private final Path path;
   private final ProcessLock lock;
   private final Thread onExit = new Thread(this::deleteAtOnce, "backup-scratch");
@@ -43,6 +44,7 @@ public final class ScratchFolder implements AutoCloseable {
 
   /** The same; {@code notes} gets a line for each abandoned folder that is deleted. */
   public ScratchFolder(Path parent, Consumer<String> notes) throws BackupException {
+    this.parent = parent;
     try {
       this.path = Files.createTempDirectory(parent, PREFIX);
       this.lock = lock(path);
@@ -57,6 +59,11 @@ public final class ScratchFolder implements AutoCloseable {
       throw new BackupException("interrupted", exiting);
     }
     deleteAbandoned(parent, notes);
+  }
+
+  /** The directory that contains this folder. */
+  public Path parent() {
+    return parent;
   }
 
   private static ProcessLock lock(Path folder) throws IOException {

@@ -34,7 +34,7 @@ class RestoredStoreTest {
           saved.switchMemtable(), new StoreMeta(9, 2, 1, -1, 0, Membership.of(Set.of(1L))));
     }
     ClusterMember member = new ClusterMember(1, "m1", List.of("http://m1:2380"), List.of(), false);
-    RestoredStore.bootstrap(dir, List.of(member), 0);
+    RestoredStore.bootstrap(dir, List.of(member), revision -> 0);
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES);
         DiskView view = disk.openView()) {
       assertThat(ReplicatedLease.decode(7, view.get(SystemTable.LEASE, ID).orElseThrow()))

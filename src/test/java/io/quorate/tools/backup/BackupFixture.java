@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
@@ -13,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +71,22 @@ abstract class BackupFixture {
   BackupPart last() throws IOException {
     List<Chain> chains = Chain.of(files().list());
     return chains.get(chains.size() - 1).last();
+  }
+
+  /** The point of a moment in a chain. */
+  RestorePoint pointAt(Instant moment) throws IOException {
+    Listing listing = files().listing();
+    try (ScratchFolder scratch = new ScratchFolder(temp)) {
+      return new PointSearch(files(), listing, Chain.of(listing.parts()), false, scratch)
+          .atTime(moment);
+    }
+  }
+
+  /** Returns the beginning of a second in which nothing has been written yet. */
+  static Instant nextSecond() {
+    Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+    await().until(() -> !Instant.now().isBefore(next));
+    return next;
   }
 
   /** Saves a snapshot to a file. */

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -105,25 +106,25 @@ class BackupHistoryTest extends BackupFixture {
     backUp();
     BackupPart base = last();
     PartHead head = files().head(base).orElseThrow();
-    Instant noted = base.time().plusSeconds(1);
-    Bytes moment =
-        new ByteWriter(32)
-            .put(3)
-            .putVarLong(noted.toEpochMilli())
-            .putVarLong(revision + 1)
-            .toBytes();
+    Instant noted = base.time().truncatedTo(ChronoUnit.SECONDS).plusSeconds(2);
+    Function<Instant, Bytes> moment =
+        time ->
+            new ByteWriter(32)
+                .put(3)
+                .putVarLong(time.toEpochMilli())
+                .putVarLong(revision + 1)
+                .toBytes();
     files()
         .write(
-            base.next(revision + 2, noted.plusSeconds(1)),
+            base.next(revision + 2, noted.plusSeconds(3)),
             new PartHead(head.end(), head.end(), -1, head.auth(), List.of()),
-            out -> PartReader.write(moment, out));
-    assertThat(revisionAt(noted.minusMillis(1))).isEqualTo(revision);
-    assertThat(revisionAt(noted)).isEqualTo(revision + 1);
-  }
-
-  private long revisionAt(Instant moment) throws IOException {
-    List<Chain> chains = Chain.of(files().list());
-    return RestorePoint.ofMoment(files(), chains, moment, warning -> {}).revision();
+            out -> {
+              PartReader.write(moment.apply(noted), out);
+              PartReader.write(moment.apply(noted.plusSeconds(1)), out);
+            });
+    assertThat(pointAt(noted).revision()).isEqualTo(revision + 1);
+    assertThatThrownBy(() -> pointAt(noted.minusSeconds(1))).hasMessageContaining("have no time");
+    assertThatThrownBy(() -> pointAt(noted.plusSeconds(2))).hasMessageContaining("have no time");
   }
 
   @Test
@@ -183,14 +184,19 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(text.toString())
         .contains("from the base " + newest.name(), "add --backup " + newest.name());
     String identity = Files.readString(temp.resolve("1/member/identity"));
+    String bump =
+        "--bump-revision=" + text.toString().replaceFirst("(?s).* --bump-revision (\\d+).*", "$1");
 
     client.auth().addRole("later").toCompletableFuture().join();
     backUp();
-    assertThat(run("backup", "restore", to, "--data-dir=" + temp.resolve("2"))).isZero();
+    assertThat(run("backup", "restore", to, bump, "--data-dir=" + temp.resolve("2"))).isZero();
     assertThat(temp.resolve("2/member/identity")).content().isNotEqualTo(identity);
     String named = "--backup=" + newest.name();
-    assertThat(run("backup", "restore", to, named, "--data-dir=" + temp.resolve("3"))).isZero();
+    assertThat(run("backup", "restore", to, named, bump, "--data-dir=" + temp.resolve("3")))
+        .isZero();
     assertThat(temp.resolve("3/member/identity")).content().isEqualTo(identity);
+    assertThat(run("backup", "restore", to, named, "--data-dir=" + temp.resolve("4"))).isZero();
+    assertThat(temp.resolve("4/member/identity")).content().isNotEqualTo(identity);
   }
 
   @Test
@@ -278,8 +284,15 @@ class BackupHistoryTest extends BackupFixture {
     }
     for (int revision = 1; revision <= 3; revision++) {
       String dir = "--data-dir=" + temp.resolve("at-" + revision);
-      assertThat(run("backup", "restore", "--target=" + backups, dir, "--revision=" + revision))
-          .isZero();
+      String at = "--revision=" + revision;
+      if (revision == 2) {
+        assertThat(run("backup", "restore", "--target=" + backups, dir, at)).isOne();
+        assertThat(text.toString()).endsWith("add --users earlier or --users later\n");
+        assertThat(run("backup", "restore", "--target=" + backups, dir, at, "--users=later"))
+            .isZero();
+      } else {
+        assertThat(run("backup", "restore", "--target=" + backups, dir, at)).isZero();
+      }
       assertThat(text.toString())
           .contains("authentication is " + (revision == 1 ? "disabled" : "enabled"));
     }
@@ -333,14 +346,24 @@ class BackupHistoryTest extends BackupFixture {
   }
 
   @Test
-  void restoresTheClusterOfTheLastBackup() throws Exception {
+  void asksWhichOfSeveralClustersToRestore() throws Exception {
     backUp();
     BackupPart own = last();
     BackupPart other = BackupPart.base(own.cluster() + 1, 1, own.time().plusMillis(1));
     files().write(other, files().head(own).orElseThrow(), out -> {});
     long revision = put("a", "1");
     backUp();
-    assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
+    String dir = "--data-dir=" + temp.resolve("d");
+    assertThat(run("backup", "restore", "--target=" + backups, dir)).isOne();
+    assertThat(text.toString())
+        .contains("--cluster-id " + own.clusterText(), "--cluster-id " + other.clusterText());
+    assertThat(
+            run(
+                "backup",
+                "restore",
+                "--target=" + backups,
+                dir,
+                "--cluster-id=" + own.clusterText()))
         .isZero();
     assertThat(text.toString()).endsWith("restored revision " + revision + "\n");
   }

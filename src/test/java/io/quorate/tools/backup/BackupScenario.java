@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
@@ -16,6 +17,7 @@ import io.quorate.core.auth.Role;
 import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -26,10 +28,15 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,16 +44,21 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /**
  * The life of a cluster of one member and its backups, in a random order. It uses only commands and
- * the client, and notes every state that the cluster has had.
+ * the client, and notes every state that the cluster has had. A restore that exits with 0 must have
+ * produced exactly the state that was asked for.
  */
 final class BackupScenario implements AutoCloseable {
   private static final long MAP_BYTES = 1L << 30;
   private static final String ROOT = "root";
+  private static final Pattern REFUSAL =
+      Pattern.compile(
+          "; (give|choose) |add --users |is missing|no backup with the name|the key is wrong");
 
   private record Keys(long revision, List<KeyValue> pairs) {}
 
@@ -57,21 +69,39 @@ final class BackupScenario implements AutoCloseable {
     }
   }
 
-  /** A snapshot, or the data directory of a member that has not followed since. */
-  private record Copy(Path path, Users users, long compacted) {}
+  private record State(Keys keys, Users users) {}
 
-  private record Made(BackupPart part, Path key, Keys keys, Users users) {}
+  /** A snapshot, or the data directory of a member that has not followed since. */
+  private record Copy(Path path, State state, long compacted) {}
+
+  private record Made(BackupPart part, Path key, State state) {}
+
+  /**
+   * The beginning of a second.
+   *
+   * @param states the state at that time. If the cluster went back before its next backup, no
+   *     backup can know of that, so the states to which it went follow
+   */
+  private record Moment(Instant time, long cluster, List<State> states) {}
 
   private final Random random;
   private final Path temp;
   private final Path target;
   private final List<String> steps = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
-  private final Set<Keys> states = new HashSet<>();
+  private final Set<State> states = new HashSet<>();
   private final List<Copy> snapshots = new ArrayList<>();
   private final List<Copy> laggards = new ArrayList<>();
   private final List<Made> backups = new ArrayList<>();
-  private Users users = new Users(false, new TreeMap<>(), new TreeSet<>());
+  private final Set<Made> unreachable = new HashSet<>();
+  private final List<Moment> recent = new ArrayList<>();
+  private final Map<Moment, Made> backedUp = new LinkedHashMap<>();
+  private final Set<Long> wipedClusters = new HashSet<>();
+  private final List<Long> leases = new ArrayList<>();
+  private boolean wasEverDisturbed;
+  private boolean isDisturbed = true;
+  private long highestRevision;
+  private Users users;
   private long compacted;
   private Path key;
   private Path dataDir;
@@ -86,24 +116,37 @@ final class BackupScenario implements AutoCloseable {
     this.target = Files.createDirectory(temp.resolve("backups"));
     this.dataDir = next("member");
     changeKey();
+    startEmpty();
+  }
+
+  private void startEmpty() throws Exception {
+    users = new Users(false, new TreeMap<>(), new TreeSet<>());
+    compacted = 0;
     start();
     get(client.auth().addUser(ROOT, ROOT));
     get(client.auth().grantRole(ROOT, ROOT));
+    users = users.copy(false);
     users.passwords().put(ROOT, ROOT);
+    state();
   }
 
   /** Takes {@code count} steps, and restores; returns what was wrong. */
   List<String> run(int count) throws Exception {
     saveSnapshot();
     restart();
+    backUp();
     for (int i = 0; i < count; i++) {
       step(random.nextInt(100));
     }
     backUp();
     restoreLast();
-    restoreMoment();
+    restoreBackup(any(backups));
     restoreRevision();
-    Made last = backups.get(backups.size() - 1);
+    restoreRevision();
+    for (Moment moment : backedUp.keySet()) {
+      restoreMoment(moment, false);
+    }
+    Made last = backups.getLast();
     utl("backup", "verify", "--target=" + target, "--work-dir=" + temp, keyOf(last));
     if (!output.contains(last.part().baseTime() + " are good")) {
       faults.add("verify says " + output);
@@ -116,27 +159,72 @@ final class BackupScenario implements AutoCloseable {
   }
 
   private void step(int choice) throws Exception {
-    if (choice < 42) {
+    if (choice < 30) {
       write();
-    } else if (choice < 52) {
+    } else if (choice < 38) {
       changeUsers();
-    } else if (choice < 57) {
+    } else if (choice < 42) {
       compact();
-    } else if (choice < 79) {
+    } else if (choice < 57) {
       backUp();
-    } else if (choice < 82) {
+    } else if (choice < 68) {
+      haveAccident();
+    } else if (choice < 71) {
+      noteMoment();
+    } else if (choice < 74) {
       saveSnapshot();
-    } else if (choice < 86) {
+    } else if (choice < 77) {
       restoreSnapshot();
-    } else if (choice < 88) {
+    } else if (choice < 79) {
       restart();
-    } else if (choice < 93) {
+    } else if (choice < 83) {
       forceNewCluster();
+    } else if (choice < 86) {
+      loseVolume();
+    } else if (choice < 90) {
+      restoreCluster();
+    } else if (choice < 93) {
+      breakChain();
     } else if (choice < 95) {
       changeKey();
-    } else if (!backups.isEmpty()) {
+    } else if (choice < 98) {
+      restoreRevision();
+    } else {
       restoreLast();
     }
+  }
+
+  /** Anything may happen around the second that is wanted, which the next backup follows. */
+  private void haveAccident() throws IOException {
+    doSome();
+    get(client.put("k0", "v" + serial++));
+    long revision = state().keys().revision();
+    Moment moment = noteMoment();
+    write();
+    doSome();
+    boolean isCovered = !isDisturbed && compacted <= revision;
+    backUp();
+    restoreMoment(moment, isCovered);
+  }
+
+  private void doSome() {
+    for (int i = random.nextInt(6); i > 0; i--) {
+      switch (random.nextInt(5)) {
+        case 0 -> changeUsers();
+        case 1 -> compact();
+        default -> write();
+      }
+    }
+  }
+
+  private Moment noteMoment() {
+    Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
+    await().pollInterval(Duration.ofMillis(10)).until(() -> Instant.now().isAfter(next));
+    Moment moment = new Moment(next, get(client.cluster().id()), new ArrayList<>());
+    moment.states().add(state());
+    recent.add(moment);
+    steps.add("it is " + next);
+    return moment;
   }
 
   private void write() {
@@ -144,12 +232,20 @@ final class BackupScenario implements AutoCloseable {
     Put put = Put.of(name, "v" + serial++ + "x".repeat(random.nextInt(4) == 0 ? 600 : 0));
     switch (random.nextInt(8)) {
       case 0 -> get(client.delete(name));
-      case 1 -> get(client.put(put.withLease(get(client.leases().grant(Duration.ofHours(1))))));
+      case 1 -> {
+        leases.add(get(client.leases().grant(Duration.ofHours(1))));
+        get(client.put(put.withLease(leases.getLast())));
+      }
+      case 3 -> {
+        if (!leases.isEmpty()) {
+          get(client.leases().revoke(leases.removeLast()));
+        }
+      }
       // This may write one key twice.
       case 2 -> get(client.txn(Txn.when().then(Delete.of(Interval.from(Bytes.utf8("k3"))), put)));
       default -> get(client.put(put));
     }
-    steps.add("write " + keys().revision());
+    steps.add("write " + state().keys().revision());
   }
 
   private void changeUsers() {
@@ -170,11 +266,12 @@ final class BackupScenario implements AutoCloseable {
       get(client.auth().deleteUser(name));
       users.passwords().remove(name);
     }
+    state();
     steps.add(users.toString());
   }
 
   private void compact() {
-    long revision = keys().revision() - random.nextInt(3);
+    long revision = state().keys().revision() - random.nextInt(3);
     if (revision > compacted) {
       get(client.compact(revision, random.nextBoolean()));
       compacted = revision;
@@ -194,7 +291,13 @@ final class BackupScenario implements AutoCloseable {
         endpoint(),
         "--user=root:root");
     String name = output.replaceFirst("(?s).*backed up [^\\n]* as (\\S+).*", "$1");
-    backups.add(new Made(BackupPart.parse(name).orElseThrow(), key, keys(), users));
+    Made made = new Made(BackupPart.parse(name).orElseThrow(), key, state());
+    backups.add(made);
+    recent.stream()
+        .filter(moment -> moment.cluster() == made.part().cluster())
+        .forEach(moment -> backedUp.put(moment, made));
+    recent.removeIf(backedUp::containsKey);
+    isDisturbed = false;
     steps.add(output.strip());
   }
 
@@ -202,13 +305,14 @@ final class BackupScenario implements AutoCloseable {
     byte[] secret = new byte[32];
     random.nextBytes(secret);
     key = Files.writeString(next("key"), Base64.getEncoder().encodeToString(secret));
+    isDisturbed = true;
     steps.add("change the key");
   }
 
   private void saveSnapshot() {
     Path file = next("snapshot");
     succeed("snapshot", "save", file.toString(), endpoint(), "--user=root:root");
-    snapshots.add(new Copy(file, users, compacted));
+    snapshots.add(new Copy(file, state(), compacted));
     steps.add("save " + file.getFileName());
   }
 
@@ -220,10 +324,11 @@ final class BackupScenario implements AutoCloseable {
   }
 
   private void restart() throws Exception {
+    State state = state();
     close();
     Path laggard = next("laggard");
     copy(dataDir, laggard);
-    laggards.add(new Copy(laggard, users, compacted));
+    laggards.add(new Copy(laggard, state, compacted));
     steps.add("keep " + laggard.getFileName());
     start();
   }
@@ -234,58 +339,175 @@ final class BackupScenario implements AutoCloseable {
   }
 
   private Copy goBackTo(List<Copy> copies) {
-    close();
     Copy copy = any(copies);
-    users = copy.users();
+    abandon("go back to " + copy.path().getFileName());
+    users = copy.state().users();
     compacted = copy.compacted();
-    dataDir = next("member");
-    steps.add("go back to " + copy.path().getFileName());
+    recent.forEach(moment -> moment.states().add(copy.state()));
     return copy;
   }
 
-  private void restoreLast() throws IOException {
-    Made last = backups.get(backups.size() - 1);
-    restore(last, List.of(last));
+  private void abandon(String step) {
+    close();
+    leases.clear();
+    dataDir = next("member");
+    disturb(step);
   }
 
-  private void restoreMoment() throws IOException {
+  private void disturb(String step) {
+    isDisturbed = true;
+    wasEverDisturbed = true;
+    steps.add(step);
+  }
+
+  /** The member starts empty, and the job runs before anybody notices. */
+  private void loseVolume() throws Exception {
+    abandon("lose the volume");
+    startEmpty();
+    recent.forEach(moment -> moment.states().add(state()));
+    long id = get(client.cluster().id());
+    backups.stream()
+        .filter(made -> made.part().cluster() == id)
+        .reduce((older, newer) -> newer)
+        .filter(made -> made.part().revision() > 1)
+        .ifPresent(made -> wipedClusters.add(id));
+    backUp();
+    restoreLast();
+  }
+
+  /** Deletes changes that others follow. */
+  private void breakChain() throws IOException {
+    BackupPart last = backups.getLast().part();
+    for (Made made : backups) {
+      BackupPart part = made.part();
+      boolean isInside = !part.isBase() && !part.isIdle() && !part.equals(last);
+      if (isInside && part.baseTime().equals(last.baseTime()) && unreachable.add(made)) {
+        Files.delete(target.resolve(part.name()));
+        backups.stream()
+            .filter(later -> later.part().baseTime().equals(part.baseTime()))
+            .filter(later -> later.part().revision() >= part.revision())
+            .forEach(unreachable::add);
+        disturb("delete " + part.name());
+        return;
+      }
+    }
+  }
+
+  /** Goes on with a restored cluster, which must use no revision again. */
+  private void restoreCluster() throws Exception {
     Made made = any(backups);
-    restore(made, List.of(made), "--time=" + made.part().time(), clusterOf(made));
+    if (unreachable.contains(made)) {
+      return;
+    }
+    abandon("go on from " + made.part().name());
+    assertThat(restore(dataDir, made, "--backup=" + made.part().name())).as(output).isTrue();
+    long used = highestRevision;
+    users = made.state().users();
+    start();
+    Keys keys = state().keys();
+    compacted = keys.revision();
+    if (keys.revision() <= used || !keys.pairs().equals(made.state().keys().pairs())) {
+      faults.add("after revision %d, the restored cluster has %s".formatted(used, keys));
+    }
+  }
+
+  private void restoreLast() throws IOException {
+    Made last = backups.getLast();
+    List<State> wanted =
+        wipedClusters.contains(last.part().cluster()) ? List.of() : List.of(last.state());
+    check(last, wanted, !wasEverDisturbed);
+    check(last, wanted, !wasEverDisturbed, clusterOf(last));
+  }
+
+  private void restoreBackup(Made made) throws IOException {
+    boolean isReachable = !unreachable.contains(made);
+    check(made, List.of(made.state()), isReachable, "--backup=" + made.part().name());
+    check(
+        made, List.of(made.state()), isReachable, "--time=" + made.part().time(), clusterOf(made));
+  }
+
+  /** If the users are in doubt, the keys must still be exact once they are chosen. */
+  private void restoreMoment(Moment moment, boolean isCovered) throws IOException {
+    Made next = Objects.requireNonNull(backedUp.get(moment));
+    String time = "--time=" + moment.time();
+    if (check(next, mixed(moment, moment.states()), false, time, clusterOf(next))) {
+      return;
+    }
+    int index = backups.indexOf(next);
+    if (isCovered && backups.get(index - 1).state().users() == next.state().users()) {
+      faults.add("the restore fails: " + output);
+    }
+    check(
+        next,
+        mixed(moment, List.of(next.state())),
+        isCovered,
+        time,
+        clusterOf(next),
+        "--users=later");
+    if (isCovered) {
+      List<State> earlier = mixed(moment, List.of(backups.get(index - 1).state()));
+      check(next, earlier, true, time, clusterOf(next), "--users=earlier");
+    }
+  }
+
+  private static List<State> mixed(Moment moment, List<State> withUsers) {
+    return moment.states().stream()
+        .flatMap(one -> withUsers.stream().map(other -> new State(one.keys(), other.users())))
+        .toList();
   }
 
   /** The revision may be in no backup, or in a later one with another key. */
   private void restoreRevision() throws IOException {
     Made made = any(backups);
-    long revision = Math.max(1, made.part().revision() - random.nextInt(3));
-    restore(made, List.of(), "--revision=" + revision, clusterOf(made));
+    long revision = Math.max(1, made.part().revision() - random.nextInt(4));
+    List<State> wanted = states.stream().filter(one -> one.keys().revision() == revision).toList();
+    check(made, wanted, false, "--revision=" + revision, clusterOf(made));
   }
 
-  /** Restores with the key of {@code made}; the result must be {@code exact}, if there is one. */
-  private void restore(Made made, List<Made> exact, String... flags) throws IOException {
-    Path dir = next("restored");
+  private boolean restore(Path dir, Made made, String... flags) {
     List<String> args = new ArrayList<>(List.of("backup", "restore", "--target=" + target));
     args.addAll(List.of("--work-dir=" + temp, "--data-dir=" + dir, keyOf(made)));
     args.addAll(List.of(flags));
-    steps.add("restore " + List.of(flags));
-    if (utl(args.toArray(String[]::new)) != 0) {
-      if (!exact.isEmpty() || !output.matches("(?s).*(no backup contains|the key is wrong).*")) {
+    boolean isDone = utl(args.toArray(String[]::new)) == 0;
+    steps.add(
+        "restore %s: %s".formatted(List.of(flags), output.strip().lines().toList().getLast()));
+    return isDone;
+  }
+
+  /**
+   * Restores with the key of {@code made}. The result must be one of {@code wanted}, or else a
+   * refusal that says what to do.
+   *
+   * @return whether it has restored
+   */
+  private boolean check(Made made, List<State> wanted, boolean mustRestore, String... flags)
+      throws IOException {
+    Path dir = next("restored");
+    if (!restore(dir, made, flags)) {
+      if (mustRestore || !REFUSAL.matcher(output).find()) {
         faults.add("the restore fails: " + output);
       }
-      return;
+      return false;
     }
+    long revision = Long.parseLong(output.replaceFirst("(?s).*restored revision (\\d+).*", "$1"));
     try (LmdbStore store = new LmdbStore(dir.resolve("member/store"), MAP_BYTES);
         DiskView disk = store.openView()) {
-      Keys keys = new Keys(store.meta().revision(), pairs(disk));
+      Keys keys = new Keys(revision, pairs(disk));
       AuthState auth = StateMachine.authOn(disk);
-      if (!states.contains(keys)) {
-        faults.add("the cluster never had " + keys);
-      } else if (exact.stream().anyMatch(one -> !one.keys().equals(keys))) {
-        faults.add("these are the keys of another moment: " + keys);
+      if (wanted.stream().noneMatch(one -> one.keys().equals(keys) && same(one.users(), auth))) {
+        faults.add("%s gives %s and %s".formatted(List.of(flags), keys, auth.users()));
       }
-      if ((exact.isEmpty() ? backups : exact).stream().noneMatch(one -> same(one.users(), auth))) {
-        faults.add("these are the users of another moment: " + auth.users());
+      if (store.meta().revision() <= highestRevision
+          || store.meta().compacted() != store.meta().revision()) {
+        faults.add("%s uses revisions again: %s".formatted(List.of(flags), store.meta()));
+      }
+      if (keys.pairs().stream()
+          .filter(kv -> kv.lease() != 0)
+          .anyMatch(kv -> disk.get(SystemTable.LEASE, Bytes.ofLong(kv.lease())).isEmpty())) {
+        faults.add("%s lacks a lease of %s".formatted(List.of(flags), keys));
       }
     }
+    return true;
   }
 
   private static List<KeyValue> pairs(DiskView disk) {
@@ -320,20 +542,23 @@ final class BackupScenario implements AutoCloseable {
     return password != null && BCrypt.checkpw(password, user.password().hash().utf8());
   }
 
-  /** Reads the keys, and notes that the cluster has had them. */
-  private Keys keys() {
+  /** Reads the keys, and notes that the cluster has had this state. */
+  private State state() {
     RangeResult all = get(client.range(Range.of(Interval.all())));
-    Keys keys = new Keys(all.revision(), all.kvs());
-    states.add(keys);
-    return keys;
+    State state = new State(new Keys(all.revision(), all.kvs()), users);
+    states.add(state);
+    highestRevision = Math.max(highestRevision, all.revision());
+    return state;
   }
 
   private void start(String... more) throws Exception {
     List<String> flags = new ArrayList<>(List.of("--data-dir=" + dataDir, "--bcrypt-cost=4"));
     flags.addAll(List.of(more));
-    member = TestMember.start(temp, flags.toArray(String[]::new));
+    String[] all = flags.toArray(String[]::new);
+    // With the same URLs, an empty member has the id of the first cluster.
+    member = member == null ? TestMember.start(temp, all) : member.startAgain(temp, all);
     client = Client.at("127.0.0.1:" + member.clients()).user(ROOT, ROOT).open();
-    keys();
+    state();
   }
 
   @Override

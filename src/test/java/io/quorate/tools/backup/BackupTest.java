@@ -10,6 +10,7 @@ import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.Put;
 import io.quorate.client.Txn;
+import io.quorate.core.auth.Role;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
@@ -26,13 +27,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @QuorateTest
 @Tag("slow")
@@ -51,6 +53,7 @@ class BackupTest extends BackupFixture {
                 "restore",
                 "--target=" + backups,
                 "--revision=" + revision,
+                "--bump-revision=0",
                 "--data-dir=" + dir))
         .as("%s", text)
         .isZero();
@@ -200,8 +203,10 @@ class BackupTest extends BackupFixture {
             Backup.class.getClassLoader(), new Class<?>[] {Backup.History.class}, handler);
   }
 
-  @Test
-  void restoresTheRevisionsAndTimesThatWereCompactedDuringABase() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void restoresTheRevisionsAndTimesThatWereCompactedDuringABase(boolean changesUsers)
+      throws Exception {
     put("k0", "before");
     List<Backup.Changes> followed = new ArrayList<>();
     ClusterHistory cluster =
@@ -212,7 +217,9 @@ class BackupTest extends BackupFixture {
         (file, onData) -> {
           save(file);
           onData.run();
-          client.auth().addRole("during").toCompletableFuture().join();
+          if (changesUsers) {
+            client.auth().addRole("during").toCompletableFuture().join();
+          }
           for (int round = 0; round < 3; round++) {
             write(round);
             long revision = put("last", "");
@@ -238,13 +245,28 @@ class BackupTest extends BackupFixture {
     assertThat(notes).isEmpty();
     assertThat(chains).hasSize(1);
     List<BackupPart> changes = chains.get(0).changes();
-    assertThat(changes).hasSizeGreaterThan(4);
-    assertThat(files().head(changes.get(changes.size() - 2)).orElseThrow().auth().roles())
-        .isNotEmpty();
+    if (changesUsers) {
+      assertThat(files().head(changes.getFirst()).orElseThrow().auth().roles())
+          .extracting(Role::name)
+          .contains("during");
+    } else {
+      assertThat(changes).hasSizeGreaterThan(4);
+    }
     for (var moment : moments.entrySet()) {
-      assertThat(RestorePoint.ofMoment(files(), chains, moment.getKey(), notes::add).revision())
-          .isEqualTo(moment.getValue());
-      assertThat(restore(moment.getValue() - 2)).exists();
+      assertThat(pointAt(moment.getKey()).revision()).isEqualTo(moment.getValue());
+      if (changesUsers) {
+        assertThat(
+                run(
+                    "backup",
+                    "restore",
+                    "--target=" + backups,
+                    "--time=" + moment.getKey(),
+                    "--data-dir=" + temp.resolve("d")))
+            .isOne();
+        assertThat(text.toString()).contains("--users earlier");
+      } else {
+        assertThat(restore(moment.getValue() - 2)).exists();
+      }
     }
     assertThat(notes).isEmpty();
     assertThat(run("backup", "verify", "--target=" + backups)).as("%s", text).isZero();
@@ -262,13 +284,6 @@ class BackupTest extends BackupFixture {
     assertThat(text.toString()).startsWith("Error: the copy of the base needs 8.0 TB in ");
   }
 
-  /** Returns the beginning of a second in which nothing has been written yet. */
-  private static Instant nextSecond() {
-    Instant next = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-    await().until(() -> !Instant.now().isBefore(next));
-    return next;
-  }
-
   @Test
   void findsTheRevisionOfAMomentAndRestoresTheTimes() throws Exception {
     final long base = put("a", "1");
@@ -280,27 +295,22 @@ class BackupTest extends BackupFixture {
     Instant last = nextSecond();
     backUp();
 
-    BackupFiles files = files();
-    List<Chain> chains = Chain.of(files.list());
-    assertThat(RestorePoint.ofMoment(files, chains, first, warning -> {}).revision())
-        .isEqualTo(base);
-    assertThat(RestorePoint.ofMoment(files, chains, between, warning -> {}).revision())
-        .isEqualTo(second);
-    assertThat(RestorePoint.ofMoment(files, chains, last, warning -> {}).revision())
-        .isEqualTo(third);
-    assertThat(RestorePoint.ofMoment(files, chains, last, warning -> {}).before().isBase())
-        .isTrue();
+    assertThat(pointAt(first).revision()).isEqualTo(base);
+    assertThat(pointAt(between).revision()).isEqualTo(second);
+    assertThat(pointAt(last).revision()).isEqualTo(third);
+    assertThat(pointAt(last).earlier().orElseThrow().isBase()).isTrue();
     assertThat(table(restore(third), SystemTable.TIME))
         .hasSizeGreaterThanOrEqualTo(3)
         .isEqualTo(table(source(), SystemTable.TIME));
     refused(
-        "the last backup is from " + last().time() + ", before 2226-12-24T12:00:31Z",
+        "no backup covers 2226-12-24T12:00:31Z; give a time from %s to %s"
+            .formatted(last().baseTime(), last().time()),
         "backup",
         "restore",
         "--target=" + backups,
         "--time=2226-12-24T12:00:31Z");
-    assertThatThrownBy(() -> RestorePoint.ofMoment(files, chains, Instant.EPOCH, warning -> {}))
-        .hasMessageMatching("the first backup is from .*, after 1970-01-01T00:00:00Z");
+    assertThatThrownBy(() -> pointAt(Instant.EPOCH))
+        .hasMessageMatching("no backup covers 1970-01-01T00:00:00Z; give a time from .*");
   }
 
   @Test
@@ -383,9 +393,21 @@ class BackupTest extends BackupFixture {
         "backup",
         to,
         "--every=1x");
-    put("a", "1");
+    long only = put("a", "1");
     backUp();
-    refused("no backup contains revision 99999", "backup", "restore", to, "--revision=99999");
+    refused("--users is both, not earlier or later", "backup", "restore", to, "--users=both");
+    refused(
+        "no backup that can be restored was made at 2026-12-24T02:00:00.500Z; give a whole second",
+        "backup",
+        "restore",
+        to,
+        "--time=2026-12-24T02:00:00.5Z");
+    refused(
+        "no backup contains revision 99999; give one from %d to %d".formatted(only, only),
+        "backup",
+        "restore",
+        to,
+        "--revision=99999");
     refused(
         "--time is noon, but must have the form 2026-12-24T02:00:00Z or +01:00",
         "backup",

@@ -3,16 +3,21 @@ package io.quorate.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ChainTest {
   private static final Instant NOON = Instant.parse("2026-12-24T12:00:00Z");
   private static final long CLUSTER = 7;
+
+  @TempDir Path temp;
 
   private static Instant minute(int minute) {
     return NOON.plusSeconds(60L * minute);
@@ -20,6 +25,14 @@ class ChainTest {
 
   private static BackupPart changes(BackupPart base, long after, long revision, int minute) {
     return new BackupPart(base.cluster(), base.baseTime(), after, revision, minute(minute));
+  }
+
+  /** A search that needs only the names. */
+  private PointSearch search(List<Chain> chains) throws IOException {
+    BackupFiles files = new BackupFiles(new MemoryTarget(), Optional.empty());
+    try (ScratchFolder unused = new ScratchFolder(temp)) {
+      return new PointSearch(files, files.listing(), chains, false, unused);
+    }
   }
 
   @Test
@@ -34,8 +47,8 @@ class ChainTest {
     assertThat(chains.get(0).contains(30)).isTrue();
     assertThat(chains.get(0).contains(9)).isFalse();
     assertThat(chains.get(0).contains(31)).isFalse();
-    assertThat(RestorePoint.ofRevision(chains, 20).changes()).containsExactly(first);
-    assertThat(RestorePoint.ofRevision(chains, 21).changes()).containsExactly(first, second);
+    assertThat(search(chains).atRevision(20).changes()).containsExactly(first);
+    assertThat(search(chains).atRevision(21).changes()).containsExactly(first, second);
     assertThatThrownBy(() -> RestorePoint.endOf(chains.get(0)))
         .hasMessageStartingWith("a part before " + afterGap.name() + " is missing; --backup ");
     assertThat(Chain.of(List.of(first, second))).isEmpty();
@@ -93,7 +106,9 @@ class ChainTest {
     BackupPart base = BackupPart.base(CLUSTER, 2, minute(60));
     List<Chain> chains =
         Chain.of(List.of(lost, changes(lost, 1, 13, 1), base, changes(base, 3, 4, 62)));
-    assertThatThrownBy(() -> RestorePoint.ofRevision(chains, 4)).hasMessageContaining("is missing");
+    assertThatThrownBy(() -> search(chains).atRevision(4)).hasMessageContaining("lost writes");
+    assertThatThrownBy(() -> search(chains.subList(1, 2)).atRevision(4))
+        .hasMessageContaining("is missing");
   }
 
   @Test

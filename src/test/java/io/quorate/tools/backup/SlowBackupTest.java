@@ -82,6 +82,15 @@ class SlowBackupTest {
   }
 
   @Test
+  void changesAreDatedByTheBeginningOfTheirProof() throws Exception {
+    run();
+    cluster.time = cluster.time.plusSeconds(60);
+    Instant begun = cluster.time;
+    cluster.afterProof = () -> cluster.time = begun.plusSeconds(3);
+    assertThat(run().time()).isEqualTo(begun);
+  }
+
+  @Test
   void provesTheHistoryAgainAfterTheWatchWasInterrupted() throws Exception {
     run();
     cluster.afterProof =

@@ -4,16 +4,14 @@ import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.platform.files.Compression;
 import io.quorate.storage.lmdb.SnapshotFile;
-import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
-import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.PointSearch;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
+import io.quorate.tools.backup.ScratchFolder;
 import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.inspect.BadPointException;
-import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.DeletionStart;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.Scope;
@@ -67,33 +65,32 @@ public final class BackupReader {
         new Point(
             time, revision, copy -> DeletionStart.revisionInCopy(scope, copy, copy.last(), notes));
     Optional<Path> file = reader.target.file();
+    ScratchFolder scratch = new ScratchFolder(reader.target.workDir());
     try (ProgressBar bar = ProgressBar.inLines(notes, "reading the snapshot")) {
       if (file.isPresent()) {
-        return reader.ofSnapshot(file.get(), point, notes);
+        return ofSnapshot(file.get(), point, scratch, notes);
       }
       try (BackupTarget open = new ShownTarget(reader.target.open(), () -> bar, "restoring")) {
-        return reader.ofBackups(reader.target.files(open), point, notes);
+        return reader.ofBackups(reader.target.files(open), point, scratch, notes);
       }
+    } catch (IOException | RuntimeException e) {
+      scratch.close();
+      throw e;
     }
   }
 
-  private KeyState ofSnapshot(Path file, Point point, Consumer<String> notes) throws IOException {
+  private static KeyState ofSnapshot(
+      Path file, Point point, ScratchFolder scratch, Consumer<String> notes) throws IOException {
     notes.accept("Reading the snapshot...");
-    StoreSource source = sourceOf(file);
     return choose(
-        new RestoredKeys(scratch -> source, target.workDir()),
+        new RestoredKeys(sourceOf(file), scratch),
         keys -> {
           long revision = point.in(keys);
-          if (revision == 0) {
+          // The snapshot may have been saved long before that time.
+          if (revision == 0 || (point.time().isPresent() && revision == keys.last())) {
             throw new BadPointException(
                 "the snapshot does not know that time; give none, or a revision from %d to %d"
                     .formatted(keys.first(), keys.last()));
-          }
-          if (point.time().isPresent() && revision == keys.last()) {
-            notes.accept(
-                "Warning: the snapshot ends at revision "
-                    + revision
-                    + ", which may be long before that time");
           }
           return revision;
         });
@@ -117,65 +114,19 @@ public final class BackupReader {
     }
   }
 
-  private KeyState ofBackups(BackupFiles files, Point point, Consumer<String> notes)
+  private KeyState ofBackups(
+      BackupFiles files, Point point, ScratchFolder scratch, Consumer<String> notes)
       throws IOException {
-    List<Chain> chains = cluster.chains(files, notes);
+    PointSearch search = cluster.search(files, files.listing(), scratch);
     if (point.time().isEmpty() && point.revision() <= 0) {
       notes.accept("Reading the last backup...");
-      return choose(
-          new RestoredKeys(
-              files, RestorePoint.endOf(chains.get(chains.size() - 1)), target.workDir()),
-          point::in);
-    }
-    Chain next = nextChain(chains, point).orElse(null);
-    if (next != null) {
-      notes.accept("Reading the history in " + next.base().name() + "...");
-      try {
-        return choose(
-            new RestoredKeys(
-                files,
-                new RestorePoint(next, next.base().revision(), next.base()),
-                target.workDir()),
-            point::in);
-      } catch (BadPointException compacted) {
-        // The lines below say what the backups cover.
-      }
+      return choose(new RestoredKeys(files, search.latest(), scratch), point::in);
     }
     RestorePoint found =
         point.time().isPresent()
-            ? cluster.at(files, chains, endOf(point.time().get(), chains), notes)
-            : RestorePoint.ofRevision(chains, point.revision());
+            ? search.atEndOf(point.time().get().getEpochSecond())
+            : search.atRevision(point.revision());
     notes.accept("Reading revision %d from the backups...".formatted(found.revision()));
-    return choose(new RestoredKeys(files, found, target.workDir()), RestoredKeys::last);
-  }
-
-  /** The chain after a point that none covers. Its base has the revisions since a compaction. */
-  private static Optional<Chain> nextChain(List<Chain> chains, Point point) {
-    ToLongFunction<BackupPart> distance =
-        part ->
-            point
-                .time()
-                .map(time -> part.time().getEpochSecond() - time.getEpochSecond())
-                .orElse(part.revision() - point.revision());
-    List<Chain> later =
-        chains.stream().filter(chain -> distance.applyAsLong(chain.last()) >= 0).toList();
-    return later.stream().allMatch(chain -> distance.applyAsLong(chain.base()) > 0)
-        ? later.stream().findFirst()
-        : Optional.empty();
-  }
-
-  /** The end of a second, or the last backup if that was taken in it. */
-  private static Instant endOf(Instant second, List<Chain> chains) throws IOException {
-    Instant first = chains.get(0).base().time();
-    Instant last = RestorePoint.end(chains);
-    if (second.isAfter(last) || second.getEpochSecond() < first.getEpochSecond()) {
-      throw new BackupException(
-          "no backup covers %s; give a time from %s to %s"
-              .formatted(
-                  TimeText.of(second.getEpochSecond()),
-                  TimeText.of(first.getEpochSecond()),
-                  TimeText.of(last.getEpochSecond())));
-    }
-    return last.getEpochSecond() == second.getEpochSecond() ? last : second.plusSeconds(1);
+    return choose(new RestoredKeys(files, found, scratch), RestoredKeys::last);
   }
 }

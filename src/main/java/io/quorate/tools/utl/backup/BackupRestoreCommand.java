@@ -1,24 +1,29 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.node.datadir.SnapshotSource;
+import io.quorate.node.datadir.StoreSource;
+import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
+import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupSource;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.Listing;
+import io.quorate.tools.backup.PointSearch;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.Room;
 import io.quorate.tools.backup.ScratchFolder;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -31,9 +36,10 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Restores a revision or a point in time into a data directory.",
+      "Restores a revision or a point in time, or a snapshot file, into a data directory. The new",
+      "cluster starts above all revisions that were used before, so clients list their keys again.",
       "Run it for each new member, with the flags that the member will start with.",
-      "The first run prints the --backup value that gives the other members the same state.",
+      "The first run prints the flags that give the other members the same state.",
       ""
     })
 final class BackupRestoreCommand implements Callable<Integer> {
@@ -53,6 +59,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
       description = "the point in time to restore instead, such as 2026-12-24T02:00:00Z")
   private Optional<String> time = Optional.empty();
 
+  @Option(
+      names = "--users",
+      paramLabel = "WHICH",
+      description = {
+        "earlier or later: the backup whose users and roles to restore, if",
+        "they changed between the two backups around that point"
+      })
+  private Optional<String> users = Optional.empty();
+
   @Mixin private ChainFlags cluster = new ChainFlags();
 
   @Mixin private NewMember member = new NewMember();
@@ -65,44 +80,79 @@ final class BackupRestoreCommand implements Callable<Integer> {
   }
 
   private void run() throws IOException {
-    PrintWriter err = spec.commandLine().getErr();
-    try (BackupTarget open = target.open();
-        ScratchFolder scratch =
-            new ScratchFolder(target.workDir(), spec.commandLine().getErr()::println)) {
-      BackupFiles files = target.files(open);
-      Consumer<String> notes =
-          note -> {
-            err.println(note);
-            err.flush();
-          };
-      RestorePoint point = point(files, cluster.chains(files, notes));
-      Room.checkRestore(files, point, target.workDir(), member.dataDir());
-      notes.accept("restoring from the base " + point.chain().base().name());
-      member.create(
-          scratch.snapshot(),
-          (snapshot, skipHashCheck) ->
-              new BackupSource(files, point, rows.source(snapshot, skipHashCheck), notes),
-          "restoring",
-          err);
-      if (!cluster.isNamed()) {
-        notes.accept("for the other members, add --backup " + point.chain().last().name());
+    Optional<Path> file = target.file();
+    long restored = file.isPresent() ? restoreSnapshot(file.get()) : restoreBackup();
+    spec.commandLine().getOut().println("restored revision " + restored);
+    spec.commandLine().getOut().flush();
+  }
+
+  private long restoreSnapshot(Path file) throws BackupException {
+    for (String flag : List.of("--revision", "--time", "--users", "--backup", "--cluster-id")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
+        throw new BackupException(flag + " is not for a snapshot file");
       }
-      spec.commandLine().getOut().println("restored revision " + point.revision());
-      spec.commandLine().getOut().flush();
+    }
+    return create(new AnySnapshot(file, member.skipsHashCheck(), rows.isSkipped()), 0, "");
+  }
+
+  private long restoreBackup() throws IOException {
+    try (BackupTarget open = target.open();
+        ScratchFolder scratch = new ScratchFolder(target.workDir(), this::note)) {
+      BackupFiles files = target.files(open);
+      Listing listing = files.listing();
+      Optional<RestorePoint.Users> choice = choice();
+      RestorePoint point = point(cluster.search(files, listing, scratch));
+      BackupPart withUsers = point.users(files, choice);
+      Room.checkRestore(files, point, scratch, member.dataDir());
+      note("restoring from the base " + point.chain().base().name());
+      SnapshotSource base = rows.source(scratch.snapshot(), member.skipsHashCheck());
+      return create(
+          new BackupSource(files, point, withUsers, base, this::note),
+          listing.parts().stream().mapToLong(BackupPart::revision).max().orElseThrow(),
+          cluster.isNamed() ? "" : " --backup " + point.chain().last().name());
     }
   }
 
-  private RestorePoint point(BackupFiles files, List<Chain> chains) throws IOException {
+  /**
+   * Returns the restored revision.
+   *
+   * @param used the highest revision in any backup
+   * @param same the flags that give other members the same source
+   */
+  private long create(StoreSource source, long used, String same) {
+    ClockBump bump = new ClockBump(member.bump(), used, Clock.systemUTC());
+    member.create(source, bump, "restoring", spec.commandLine().getErr());
+    String flags = same + (member.bump().isEmpty() ? " --bump-revision " + bump.skipped() : "");
+    if (!flags.isEmpty()) {
+      note("for the other members, add" + flags);
+    }
+    return bump.restored();
+  }
+
+  private void note(String line) {
+    spec.commandLine().getErr().println(line);
+    spec.commandLine().getErr().flush();
+  }
+
+  private Optional<RestorePoint.Users> choice() throws BackupException {
+    if (users.isEmpty()) {
+      return Optional.empty();
+    }
+    return switch (users.get()) {
+      case "earlier" -> Optional.of(RestorePoint.Users.EARLIER);
+      case "later" -> Optional.of(RestorePoint.Users.LATER);
+      default -> throw new BackupException("--users is " + users.get() + ", not earlier or later");
+    };
+  }
+
+  private RestorePoint point(PointSearch search) throws IOException {
     if (revision.isPresent() && time.isPresent()) {
       throw new BackupException("--revision and --time are mutually exclusive");
     }
     if (revision.isPresent()) {
-      return RestorePoint.ofRevision(chains, revision.get());
+      return search.atRevision(revision.get());
     }
-    if (time.isEmpty()) {
-      return RestorePoint.endOf(chains.get(chains.size() - 1));
-    }
-    return cluster.at(files, chains, moment(time.get()), spec.commandLine().getErr()::println);
+    return time.isPresent() ? search.atTime(moment(time.get())) : search.latest();
   }
 
   private static Instant moment(String text) throws BackupException {

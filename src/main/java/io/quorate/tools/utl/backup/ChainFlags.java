@@ -4,14 +4,17 @@ import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.Chain;
-import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.Listing;
+import io.quorate.tools.backup.PointSearch;
+import io.quorate.tools.backup.ScratchFolder;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Chooses the backups of one cluster, or one backup. */
@@ -21,13 +24,13 @@ final class ChainFlags {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "cluster ID, as shown by list; default that of the last backup")
+      description = "cluster ID, as shown by list, if the target has several")
   private Optional<String> clusterId = Optional.empty();
 
   @Option(
       names = "--backup",
       paramLabel = "NAME",
-      description = "use only this backup, its base, and the changes between them")
+      description = "use this backup, and no later one")
   private Optional<String> backup = Optional.empty();
 
   /** Whether the user has named a backup. */
@@ -36,29 +39,57 @@ final class ChainFlags {
   }
 
   /**
-   * The chosen chains, at least one. {@code notes} hears if the choice of a cluster is implicit.
+   * The chains to verify, at least one. {@code notes} hears if their cluster is not the only one.
    */
   List<Chain> chains(BackupFiles files, Consumer<String> notes) throws IOException {
     List<BackupPart> parts = files.list();
-    return backup.isPresent() ? List.of(named(backup.get(), parts)) : ofCluster(parts, notes);
+    if (backup.isPresent()) {
+      return List.of(named(backup.get(), parts));
+    }
+    List<Chain> chains = ofCluster(parts);
+    if (clusterId.isEmpty() && lastOfEachCluster(parts).size() > 1) {
+      notes.accept(
+          "using the backups of cluster %s; to use those of another cluster, pass --cluster-id"
+              .formatted(chains.get(0).base().clusterText()));
+    }
+    return chains;
   }
 
-  /** The state of {@code chains} at {@code moment}; {@code warnings} hears of a gap before it. */
-  RestorePoint at(BackupFiles files, List<Chain> chains, Instant moment, Consumer<String> warnings)
-      throws IOException {
-    Instant end = RestorePoint.end(chains);
-    // A named backup may be the last one before the next base, and so before the moment.
-    if (moment.isAfter(end) && !isNamed()) {
-      throw new BackupException("the last backup is from " + end + ", before " + moment);
+  /** A search in the chosen backups. The cluster of the last one may be new and empty. */
+  PointSearch search(BackupFiles files, Listing listing, ScratchFolder scratch)
+      throws BackupException {
+    List<BackupPart> parts = listing.parts();
+    if (backup.isPresent()) {
+      Chain last = named(backup.get(), parts);
+      Stream<Chain> older =
+          listing.chains(last.base().cluster()).stream()
+              .filter(chain -> chain.base().time().isBefore(last.base().time()));
+      return new PointSearch(
+          files, listing, Stream.concat(older, Stream.of(last)).toList(), true, scratch);
     }
-    RestorePoint point = RestorePoint.ofMoment(files, chains, moment, warnings);
-    Instant last = point.chain().last().time();
-    if (moment.isAfter(last)) {
-      warnings.accept(
-          "Warning: no backup covers %s; the last one before it is from %s"
-              .formatted(moment, last));
+    List<BackupPart> clusters = lastOfEachCluster(parts);
+    if (clusterId.isEmpty() && clusters.size() > 1) {
+      throw new BackupException(
+          clusters.stream()
+              .map(last ->
+                  "--cluster-id %s (revision %d of %s)"
+                      .formatted(last.clusterText(), last.revision(), last.time()))
+              .collect(
+                  Collectors.joining(
+                      " or ", "the target has the backups of several clusters; choose with ", "")));
     }
-    return point;
+    return new PointSearch(files, listing, ofCluster(parts), false, scratch);
+  }
+
+  /** The oldest first. A cluster may come back after another one was restored from it. */
+  private static List<BackupPart> lastOfEachCluster(List<BackupPart> parts) {
+    Comparator<BackupPart> byTime = Comparator.comparing(BackupPart::time);
+    return parts.stream()
+        .collect(Collectors.toMap(BackupPart::cluster, part -> part, BinaryOperator.maxBy(byTime)))
+        .values()
+        .stream()
+        .sorted(byTime)
+        .toList();
   }
 
   private Chain named(String name, List<BackupPart> parts) throws BackupException {
@@ -73,14 +104,12 @@ final class ChainFlags {
         .orElseThrow(() -> new BackupException("a part before " + name + " is missing"));
   }
 
-  private List<Chain> ofCluster(List<BackupPart> parts, Consumer<String> notes)
-      throws BackupException {
+  private List<Chain> ofCluster(List<BackupPart> parts) throws BackupException {
     List<Chain> all = Chain.of(parts);
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
     }
-    // Not that of the last base: a cluster may come back after another one was restored from it.
-    long id = Collections.max(parts, Comparator.comparing(BackupPart::time)).cluster();
+    long id = lastOfEachCluster(parts).getLast().cluster();
     if (clusterId.isPresent()) {
       try {
         id = Long.parseUnsignedLong(clusterId.get(), RADIX);
@@ -92,11 +121,6 @@ final class ChainFlags {
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
       throw new BackupException("there is no base of cluster " + Long.toHexString(chosen));
-    }
-    if (clusterId.isEmpty() && chains.size() < all.size()) {
-      notes.accept(
-          "using the backups of cluster %s; to use those of another cluster, pass --cluster-id"
-              .formatted(chains.get(0).base().clusterText()));
     }
     return chains;
   }

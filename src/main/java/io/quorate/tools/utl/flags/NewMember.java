@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
 /**
@@ -68,24 +69,24 @@ public final class NewMember {
   @Option(
       names = "--bump-revision",
       paramLabel = "N",
-      defaultValue = "0",
       description = {
         "skip N revisions, so that the cluster does not repeat revisions",
-        "that clients have seen after the snapshot"
+        "that clients have seen after the snapshot; default 0, but backup",
+        "restore skips to a revision that grows with the time"
       })
-  private String bump = "";
+  private Optional<String> bump = Optional.empty();
 
   @Option(
       names = "--mark-compacted",
       arity = "0..1",
       fallbackValue = "true",
-      defaultValue = "false",
       paramLabel = "BOOL",
       description = {
         "compact up to the last skipped revision, so that old watches",
-        "are cancelled and caches reload; required with --bump-revision"
+        "are cancelled and caches reload; required with --bump-revision,",
+        "except by backup restore"
       })
-  private boolean markCompacted;
+  private Optional<Boolean> markCompacted = Optional.empty();
 
   @Option(
       names = "--wal-dir",
@@ -109,6 +110,16 @@ public final class NewMember {
     return walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir));
   }
 
+  /** The value of {@code --skip-hash-check}. */
+  public boolean skipsHashCheck() {
+    return skipHashCheck;
+  }
+
+  /** The value of {@code --bump-revision}. */
+  public Optional<Long> bump() {
+    return bump.map(text -> Arguments.unsigned("bump-revision", text));
+  }
+
   /**
    * Creates the data directory.
    *
@@ -122,14 +133,34 @@ public final class NewMember {
 
   /** The same for any source. The member creates its log at its first start. */
   public void create(StoreSource source, String what, PrintWriter err) {
-    long revisions = Arguments.unsigned("bump-revision", bump);
+    long revisions = bump().orElse(0L);
+    checkFlags(revisions != 0, markCompacted.orElse(false));
+    restore(source, revision -> revisions, what, err);
+  }
+
+  /**
+   * The same for a command that bumps and marks by default.
+   *
+   * @param skipped given the revision of the source, the revisions to skip
+   */
+  public void create(StoreSource source, LongUnaryOperator skipped, String what, PrintWriter err) {
+    boolean bumps = !bump().equals(Optional.of(0L));
+    checkFlags(bumps, markCompacted.orElse(bumps));
+    restore(source, skipped, what, err);
+  }
+
+  private void checkFlags(boolean bumps, boolean marks) {
     if (!mapSize.isEmpty()) {
       Arguments.unsigned("initial-memory-map-size", mapSize);
     }
-    if (revisions != 0 != markCompacted) {
+    if (bumps != marks) {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "--mark-compacted required if --revision-bump > 0");
     }
+  }
+
+  private void restore(
+      StoreSource source, LongUnaryOperator revisions, String what, PrintWriter err) {
     ProgressBar bar = ProgressBar.of(err, what);
     DefaultDataDir.Restore restore =
         dir -> {

@@ -16,11 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores by time, from parts whose revisions a wrong clock has dated. */
-class RestorePointTest {
+class MomentSearchTest {
   private static final long FAR_FUTURE = 9_000_000_000L;
 
   @TempDir Path folder;
-  private final List<String> warnings = new ArrayList<>();
 
   /**
    * The revision at second {@code wanted}. Revision 2 has the first time, and a part at second 200.
@@ -39,21 +38,19 @@ class RestorePointTest {
           out -> {});
       parts.add(part);
     }
-    return RestorePoint.ofMoment(
-            files, Chain.of(parts), Instant.ofEpochSecond(wanted), warnings::add)
+    return new MomentSearch(files, Chain.of(parts).getFirst(), Instant.ofEpochSecond(wanted))
         .revision();
   }
 
   @Test
   void passesATimeInTheFuture() throws IOException {
     assertThat(revisionAt(360, 150, FAR_FUTURE, 350, 450)).isEqualTo(4);
-    assertThat(warnings).isEmpty();
   }
 
   @Test
-  void warnsDirectlyBeforeAnUnknownTime() throws IOException {
-    assertThat(revisionAt(260, 150, FAR_FUTURE, 350)).isEqualTo(2);
-    assertThat(warnings).singleElement().asString().contains("after 2 is unknown");
+  void refusesDirectlyBeforeAnUnknownTime() {
+    assertThatThrownBy(() -> revisionAt(260, 150, FAR_FUTURE, 350))
+        .hasMessageEndingWith("some revisions have no time; give a revision from 2 to 3 instead");
   }
 
   @Test

@@ -1,0 +1,245 @@
+package io.quorate.tools.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Client;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.Put;
+import io.quorate.client.Range;
+import io.quorate.client.RangeResult;
+import io.quorate.server.TestMember;
+import io.quorate.tools.utl.UtlRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restore with no optional flags gives what was asked for, or fails and says how to go on. */
+@Tag("slow")
+class ExactRestoreTest {
+  @TempDir Path temp;
+  private Path target;
+  private TestMember member;
+  private Client client;
+  private int serial;
+
+  @BeforeEach
+  void start() throws Exception {
+    target = Files.createDirectory(temp.resolve("backups"));
+    member = TestMember.start(temp, "--data-dir=" + dir(), "--bcrypt-cost=4");
+    client = Client.at("127.0.0.1:" + member.clients()).open();
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    member.close();
+  }
+
+  private Path dir() {
+    return temp.resolve("data" + serial);
+  }
+
+  /** Replaces the member by one with the last restored directory, or else with an empty one. */
+  private void replaceMember() throws Exception {
+    stop();
+    member = member.startAgain(temp, "--data-dir=" + dir());
+    client = Client.at("127.0.0.1:" + member.clients()).open();
+  }
+
+  private void backUp() {
+    UtlRun.ok("backup", "--target=" + target, "--work-dir=" + temp, endpoints());
+  }
+
+  private String endpoints() {
+    return "--endpoints=127.0.0.1:" + member.clients();
+  }
+
+  private String[] restore(Path from, String... flags) {
+    serial++;
+    return Stream.concat(
+            Stream.of(
+                "backup",
+                "restore",
+                "--target=" + from,
+                "--work-dir=" + temp,
+                "--data-dir=" + dir()),
+            Stream.of(flags))
+        .toArray(String[]::new);
+  }
+
+  private String restored(String... flags) {
+    return UtlRun.ok(restore(target, flags));
+  }
+
+  private String refused(String... flags) {
+    String text = UtlRun.of(restore(target, flags)).text();
+    assertThat(dir()).as(text).doesNotExist();
+    assertThat(text.lines().toList().getLast()).startsWith("Error: ");
+    return text;
+  }
+
+  private long put(String key) {
+    return get(client.put(key, "v" + key)).revision();
+  }
+
+  private RangeResult all() {
+    return get(client.range(Range.of(Interval.all())));
+  }
+
+  private static <T> T get(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  @Test
+  void takesASecondBetweenTwoChainsFromTheHistoryOfTheNextBase() throws Exception {
+    String longKey = "k".repeat(600);
+    put("again");
+    put("late");
+    backUp();
+    get(client.delete("again"));
+    get(client.delete("late"));
+    long compacted = put(longKey);
+    long lease = get(client.leases().grant(Duration.ofHours(1)));
+    get(client.put(Put.of("held", "x").withLease(lease)));
+    RangeResult wanted = all();
+    Instant moment = BackupFixture.nextSecond();
+    put("again");
+    get(client.compact(compacted, true));
+    put("late");
+    get(client.leases().revoke(lease));
+    BackupFixture.nextSecond();
+    get(client.delete(Delete.of(Interval.all())));
+    backUp();
+
+    assertThat(restored("--revision=" + wanted.revision()))
+        .endsWith(" " + wanted.revision() + "\n");
+    assertThat(refused("--revision=" + (compacted - 1))).contains("no backup contains");
+    restored("--time=" + moment, "--bump-revision=0");
+    replaceMember();
+    assertThat(all().kvs()).isEqualTo(wanted.kvs());
+    assertThat(all().revision()).isEqualTo(wanted.revision());
+    assertThat(get(client.leases().timeToLive(lease, true)).keys())
+        .containsExactly(Bytes.utf8("held"));
+
+    // The next revisions do not inherit the times of the removed ones.
+    Instant later = BackupFixture.nextSecond();
+    put("new");
+    stop();
+    UtlRun.ok("verify", dir().toString());
+    replaceMember();
+    assertThat(get(client.maintenance().revisionAt(later.minusSeconds(1))))
+        .isEqualTo(wanted.revision());
+  }
+
+  @Test
+  void refusesASecondThatWasCompactedBeforeTheNextBaseAndNamesTheOthers() {
+    put("a");
+    backUp();
+    put("b");
+    Instant moment = BackupFixture.nextSecond();
+    get(client.compact(put("c"), true));
+    backUp();
+    String text = refused("--time=" + moment);
+    assertThat(text).matches("Error: no backup covers \\S+; give a time from .* or from .*\n");
+    assertThat(restored("--time=" + text.replaceFirst("(?s).* to (\\S+) or .*", "$1")))
+        .endsWith("restored revision 2\n");
+  }
+
+  @Test
+  void asksWhichBackupToUseAfterAVolumeWasLost() throws Exception {
+    put("a");
+    backUp();
+    Instant moment = BackupFixture.nextSecond();
+    serial++;
+    replaceMember();
+    backUp();
+    // Neither the revisions nor the neighbour of the newest chain show the loss any longer.
+    put("b");
+    get(client.compact(put("c"), true));
+    backUp();
+
+    assertThat(refused("--time=" + moment)).contains("no backup covers");
+    assertThat(refused("--revision=2")).contains("twice; choose with --backup ");
+    restored(refused().replaceFirst("(?s).*? --time (\\S+) .*", "--time=$1"));
+    replaceMember();
+    assertThat(all().kvs()).singleElement().returns("va", kv -> kv.valueText());
+  }
+
+  @Test
+  void noticesTheLossOfWritesAfterAMissingPart() throws Exception {
+    backUp();
+    put("a");
+    backUp();
+    Path missing = target.resolve(lastPart().name());
+    put("b");
+    backUp();
+    Files.delete(missing);
+    serial++;
+    replaceMember();
+    backUp();
+    assertThat(refused()).contains("writes that the cluster has lost");
+  }
+
+  private BackupPart lastPart() throws IOException {
+    return Chain.of(Listing.of(new FolderTarget(target).names()).parts()).getLast().last();
+  }
+
+  @Test
+  void doesNotGuessWhenAPasswordWasChanged() throws Exception {
+    get(client.auth().addUser("app", "leaked"));
+    backUp();
+    Instant before = lastPart().time();
+    get(client.auth().changePassword("app", "changed"));
+    put("secret");
+    Instant moment = BackupFixture.nextSecond();
+    backUp();
+    String time = "--time=" + moment;
+    assertThat(refused(time)).contains("add --users earlier or --users later");
+    assertThat(restored(time, "--users=earlier")).contains("are those of " + before);
+    assertThat(restored(time, "--users=later")).contains("are those of " + lastPart().time());
+  }
+
+  @Test
+  void eachRestoreStartsAboveAllRevisionsBeforeIt() throws Exception {
+    Path snapshot = temp.resolve("snapshot.db");
+    put("a");
+    backUp();
+    UtlRun.ok("snapshot", "save", snapshot.toString(), endpoints());
+    for (Path from : new Path[] {target, target, snapshot, snapshot}) {
+      long used = put("token");
+      assertThat(UtlRun.ok(restore(from))).endsWith("restored revision 2\n");
+      replaceMember();
+      assertThat(all().revision()).isGreaterThan(used);
+      assertThat(all().kvs()).hasSize(1);
+      assertThat(client.range(Range.of(Interval.all()).at(used)).toCompletableFuture())
+          .failsWithin(Duration.ofMinutes(1))
+          .withThrowableThat()
+          .withMessageContaining("compacted");
+    }
+    assertThat(refused("--mark-compacted=false")).contains("--mark-compacted required");
+    assertThat(UtlRun.of(restore(snapshot, "--revision=2")).text()).contains("not for a snapshot");
+  }
+
+  @Test
+  void refusesToStartBelowTheRevisionsOfABackup() throws Exception {
+    backUp();
+    String first = "--backup=" + lastPart().name();
+    restored("--bump-revision=" + (1L << 60) / 1000);
+    replaceMember();
+    backUp();
+    assertThat(refused(first)).contains("was already used; correct the clock");
+    assertThat(refused(first, "--bump-revision=1000000000")).contains("was already used");
+    restored(first, "--bump-revision=0");
+  }
+}
