@@ -394,6 +394,8 @@ class OfflineToolsTest extends UtlFixture {
     String target = "--data-dir=" + other.resolve("restored");
     assertThat(run("snapshot", "restore", file.toString(), "--skip-hash-check", target)).isOne();
     assertThat(err.toString()).contains("later writes are omitted", "quorate utl export");
+    assertThat(run("backup", "restore", "--target=" + file, "--skip-hash-check", target)).isOne();
+    assertThat(err.toString()).contains("later writes are omitted", "quorate utl export");
 
     String copy = Files.copy(file, other.resolve("db")).toString();
     assertThat(run("snapshot", "restore", copy, "--skip-hash-check", target)).isZero();

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.flags;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.DefaultDataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.SnapshotRestore;
@@ -8,6 +9,8 @@ import io.quorate.node.datadir.StoreSource;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.ProgressBar;
+import io.quorate.tools.offline.MemberFiles;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -161,6 +164,7 @@ public final class NewMember {
 
   private void restore(
       StoreSource source, LongUnaryOperator revisions, String what, PrintWriter err) {
+    refuseIfBehindItsLog(source.path().toAbsolutePath().normalize());
     ProgressBar bar = ProgressBar.of(err, what);
     DefaultDataDir.Restore restore =
         dir -> {
@@ -198,6 +202,27 @@ public final class NewMember {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {
       bar.end();
+    }
+  }
+
+  /** The store of a member that was killed under load lacks the writes of its last seconds. */
+  private static void refuseIfBehindItsLog(Path file) {
+    Path root = file.resolve("../../..").normalize();
+    if (!file.endsWith("member/snap/db") || !DataDirLayout.isInitialized(root)) {
+      return;
+    }
+    Optional<String> missing;
+    try (MemberFiles stopped = MemberFiles.open(root)) {
+      missing = stopped.missingInStoreFile();
+    } catch (DataDirException | IOException e) {
+      missing = Optional.of(String.valueOf(e.getMessage()));
+    }
+    if (missing.isPresent()) {
+      throw new CommandException(
+          Exit.ERROR,
+          missing.get()
+              + "; restore the result of \"quorate utl export\" of the data directory, or a copy of"
+              + " this file to do without the latest writes");
     }
   }
 }

@@ -1,19 +1,14 @@
 package io.quorate.tools.utl.snapshot;
 
-import io.quorate.node.datadir.DataDirException;
-import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
 import io.quorate.tools.utl.flags.ToolOptions;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,34 +43,11 @@ final class RestoreCommand implements Callable<Integer> {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "snapshot restore requires exactly one argument");
     }
-    Path snapshot = Path.of(files.get(0));
-    refuseIfBehindItsLog(snapshot.toAbsolutePath().normalize());
     member.create(
-        snapshot,
+        Path.of(files.get(0)),
         (file, skipHashCheck) -> new AnySnapshot(file, skipHashCheck, rows.isSkipped()),
         "restoring",
         spec.commandLine().getErr());
     return 0;
-  }
-
-  /** The store of a member that was killed under load lacks the writes of its last seconds. */
-  private static void refuseIfBehindItsLog(Path file) {
-    Path root = file.resolve("../../..").normalize();
-    if (!file.endsWith("member/snap/db") || !DataDirLayout.isInitialized(root)) {
-      return;
-    }
-    Optional<String> missing;
-    try (MemberFiles stopped = MemberFiles.open(root)) {
-      missing = stopped.missingInStoreFile();
-    } catch (DataDirException | IOException e) {
-      missing = Optional.of(String.valueOf(e.getMessage()));
-    }
-    if (missing.isPresent()) {
-      throw new CommandException(
-          Exit.ERROR,
-          missing.get()
-              + "; restore the result of \"quorate utl export\" of the data directory, or a copy of"
-              + " this file to do without the latest writes");
-    }
   }
 }
