@@ -171,7 +171,11 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
             + " is encrypted or cannot be decoded; give a time before its deletion began");
   }
 
-  /** The {@code last} revision of {@code copy}, unless all of the scope was deleted by then. */
+  /**
+   * The {@code last} revision of {@code copy}, or the one before the deletion of the whole scope.
+   *
+   * @throws BadPointException if other deletions leave a choice
+   */
   public static long revisionInCopy(Scope scope, Timeline copy, long last, Consumer<String> notes) {
     Bytes key = scope.keys().key();
     try (Stream<KeyValue> atEnd = copy.at(last).read(scope.keys(), Range.Parts.ALL)) {
@@ -192,18 +196,16 @@ public record DeletionStart(long revision, long unixSeconds, Optional<String> as
       if (starts.isEmpty()) {
         return last;
       }
-      if (!hasKeys
-          && starts.size() > 1
-          && copy.at(starts.get(0) - 1).read(scope.keys(), Range.Parts.KEYS).limit(2).count()
-              == 1) {
+      if (hasKeys || starts.size() > 1) {
         throw new BadPointException(
-            "these keys were deleted one by one, up to revision %d; give --time or --rev"
-                .formatted(starts.get(0)));
+            ("some of these keys were deleted before the backup ended; give --time, or --rev %d for"
+                    + " the state before the last such deletion, or --rev %d for the end")
+                .formatted(starts.get(0) - 1, last));
       }
       notes.accept(
           "The backup ends at revision %d; its latest deletion began after revision %d."
               .formatted(last, starts.get(0) - 1));
-      return hasKeys ? last : starts.get(0) - 1;
+      return starts.get(0) - 1;
     }
   }
 }

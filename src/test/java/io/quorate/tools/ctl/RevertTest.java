@@ -266,6 +266,27 @@ class RevertTest {
     assertThat(work).isEmptyDirectory();
   }
 
+  @Test
+  void doesNotGuessWhichStateOfABackupIsWanted(@TempDir Path backups) {
+    String backUp = "backup --endpoints=%s --target=%s".formatted(endpoint, backups);
+    String revert = "revert guess/ --prefix --yes --backup=" + backups;
+    long before = put("guess/1=a", "guess/2=b");
+    utl(backUp);
+    delete("guess/");
+    long last = put("guess/heartbeat=1");
+    utl(backUp);
+    assertThat(refusal(revert)).contains("--rev " + before, "--rev " + last);
+
+    // The next base has no trace of the deletion.
+    put("unrelated=1");
+    client.compact(put("unrelated=2"), true);
+    utl(backUp);
+    assertThat(refusal(revert)).contains("nothing to put back");
+    assertThat(refusal(revert + " --cluster-id=1")).contains("choose with --cluster-id ");
+    ok(revert + " --rev=" + before);
+    assertThat(pairs("guess/")).containsExactly("guess/1=a", "guess/2=b", "guess/heartbeat=1");
+  }
+
   private static String utl(String line) {
     return UtlRun.ok(line.split(" ", -1));
   }
@@ -471,12 +492,14 @@ class RevertTest {
   void takesNoRevisionThatWouldUndoMoreThanWasAskedFor() {
     put("j/config=old", "j/temporary=1");
     client.delete("j/temporary");
-    put("j/config=good");
+    long good = put("j/config=good");
     ok("snapshot save " + temp.resolve("j.db"));
     put("j/config=bad");
     assertThat(refusal("revert j/ --prefix --exact --yes")).contains("--yes needs --time or --rev");
     assertThat(pairs("j/")).containsExactly("j/config=bad");
-    ok("revert j/ --prefix --exact --yes --work-dir=%s --backup=%s/j.db".formatted(temp, temp));
+    String revert = "revert j/ --prefix --exact --yes --work-dir=%1$s --backup=%1$s/j.db";
+    assertThat(refusal(revert.formatted(temp))).contains("--rev " + good + " for the end");
+    ok(revert.formatted(temp) + " --rev=" + good);
     assertThat(pairs("j/")).containsExactly("j/config=good");
   }
 }

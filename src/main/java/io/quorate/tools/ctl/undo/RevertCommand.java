@@ -255,6 +255,12 @@ public final class RevertCommand {
       revert.expect(flags.number("expect-writes"));
     }
     revert.requireKeys();
+    if (writes == 0
+        && flags.isGiven("backup")
+        && Stream.of("time", "rev").noneMatch(flags::isGiven)) {
+      throw new BadPointException(
+          "the backup has nothing to put back; give a --time or --rev before the deletion");
+    }
     String command = text.apply(point, present.revision(), revert.expectation());
     if (writes == 0 && !preview.hasFoundKeys() && revert.losses().isEmpty()) {
       output.note(

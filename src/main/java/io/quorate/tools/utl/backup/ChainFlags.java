@@ -67,18 +67,18 @@ final class ChainFlags {
       return new PointSearch(
           files, listing, Stream.concat(older, Stream.of(last)).toList(), true, scratch);
     }
-    List<BackupPart> clusters = lastOfEachCluster(parts);
-    if (clusterId.isEmpty() && clusters.size() > 1) {
-      throw new BackupException(
-          clusters.stream()
-              .map(last ->
-                  "--cluster-id %s (revision %d of %s)"
-                      .formatted(last.clusterText(), last.revision(), last.time()))
-              .collect(
-                  Collectors.joining(
-                      " or ", "the target has the backups of several clusters; choose with ", "")));
+    if (clusterId.isEmpty() && lastOfEachCluster(parts).size() > 1) {
+      throw new BackupException("the target has the backups of several clusters" + choices(parts));
     }
     return new PointSearch(files, listing, ofCluster(parts), false, scratch);
+  }
+
+  private static String choices(List<BackupPart> parts) {
+    return lastOfEachCluster(parts).stream()
+        .map(last ->
+            "--cluster-id %s (revision %d of %s)"
+                .formatted(last.clusterText(), last.revision(), last.time()))
+        .collect(Collectors.joining(" or ", "; choose with ", ""));
   }
 
   /** The oldest first. A cluster may come back after another one was restored from it. */
@@ -120,7 +120,8 @@ final class ChainFlags {
     long chosen = id;
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
-      throw new BackupException("there is no base of cluster " + Long.toHexString(chosen));
+      throw new BackupException(
+          "there is no base of cluster " + Long.toHexString(chosen) + choices(parts));
     }
     return chains;
   }
