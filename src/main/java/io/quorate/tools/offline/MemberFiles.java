@@ -186,7 +186,11 @@ public final class MemberFiles implements AutoCloseable {
   }
 
   /** Makes the next start continue the cluster alone; returns the file that says so. */
-  public Path requestForceNew() throws IOException {
+  public Path requestForceNew() throws IOException, DataDirException {
+    if (!dir.hasJournal() && !Quarantine.isIn(store())) {
+      // Fails unless the store can start without a log.
+      lastEntryToApply();
+    }
     return dir.requestForceNew();
   }
 

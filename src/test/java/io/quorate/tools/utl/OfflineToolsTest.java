@@ -412,4 +412,25 @@ class OfflineToolsTest extends UtlFixture {
     assertThat(err.toString()).contains("journal ends at 0, but the store holds entry ");
     assertThat(other.resolve("e.db")).doesNotExist();
   }
+
+  @Test
+  void forceNewClusterRefusesAStoreWithoutItsLog() throws Exception {
+    String data = unzipped("killed.zip");
+    assertThat(run("export", data, dir + "/caught-up.db")).isZero();
+    FileTrees.delete(dir.resolve("member/journal"));
+    assertThat(run("force-new-cluster", data)).isOne();
+    assertThat(err.toString()).contains("journal ends at 0, but the store holds entry ");
+  }
+
+  @Test
+  void importNamesTheSourceThatHasAllWrites(@TempDir Path etcd) throws Exception {
+    String target = "--data-dir=" + etcd.resolve("imported");
+    assertThat(run("import", unzipped("killed.zip"), target)).isOne();
+    assertThat(err.toString()).contains("quorate utl export");
+
+    Files.createDirectories(etcd.resolve("member/wal"));
+    Path db = Files.createDirectories(etcd.resolve("member/snap")).resolve("db");
+    assertThat(run("import", Files.createFile(db).toString(), "--skip-hash-check", target)).isOne();
+    assertThat(err.toString()).contains("import the directory " + etcd);
+  }
 }

@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.migrate;
 
+import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.node.etcdformat.EtcdDataDir;
 import io.quorate.tools.cli.CommandException;
@@ -47,6 +48,7 @@ public final class ImportCommand implements Callable<Integer> {
       throw new CommandException(Exit.BAD_ARGUMENTS, "import requires exactly one argument");
     }
     Path path = Path.of(sources.get(0));
+    refuseIfIncomplete(path.toAbsolutePath().normalize());
     PrintWriter err = spec.commandLine().getErr();
     if (Files.isDirectory(path)) {
       member.create(new EtcdDataDir(path, member.walDir()), "importing", err);
@@ -54,5 +56,18 @@ public final class ImportCommand implements Callable<Integer> {
       member.create(path, AnySnapshot::new, "importing", err);
     }
     return 0;
+  }
+
+  private static void refuseIfIncomplete(Path path) {
+    if (DataDirLayout.isInitialized(path)) {
+      throw new CommandException(
+          Exit.ERROR, path + " is a data directory of Quorate; use \"quorate utl export\"");
+    }
+    if (path.endsWith("member/snap/db") && Files.isDirectory(path.resolveSibling("../wal"))) {
+      throw new CommandException(
+          Exit.ERROR,
+          "this file may lack the last writes of etcd's log; import the directory "
+              + path.resolve("../../..").normalize());
+    }
   }
 }
