@@ -543,8 +543,10 @@ public final class Backup {
     losses.markBeforeBase(id);
     Stored base =
         bases.save(
-            (revision, time, head, snapshot) ->
-                store(BackupPart.base(id, revision, after(latest, time)), head, snapshot),
+            (revision, time, head, snapshot) -> {
+              losses.markIfBootstrappedAgain(id, head.incarnation());
+              return store(BackupPart.base(id, revision, after(latest, time)), head, snapshot);
+            },
             clock,
             notes);
     onAdded.accept(base.part());

@@ -102,6 +102,9 @@ public final class BaseSaver implements Backup.Bases {
 
   private static Saved read(Path path) throws IOException {
     try (SnapshotFile file = SnapshotFile.open(path)) {
+      if (file.isOfEtcd()) {
+        throw new BackupException("the cluster runs etcd; save a snapshot of it instead");
+      }
       file.checkFormat();
       file.verifyRows();
       return file.read(BaseSaver::describe);
@@ -114,7 +117,13 @@ public final class BaseSaver implements Backup.Bases {
     return new Saved(
         meta.revision(),
         meta.appliedIndex(),
-        new PartHead(keys, keys, meta.compacted(), StateMachine.authOn(disk), List.of()));
+        new PartHead(
+            keys,
+            keys,
+            meta.compacted(),
+            StateMachine.authOn(disk),
+            List.of(),
+            StateMachine.incarnationOn(disk)));
   }
 
   private Optional<String> fault(Saved saved, long revision, long index) throws BackupException {

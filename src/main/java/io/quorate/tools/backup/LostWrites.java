@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Incarnation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -39,6 +40,29 @@ record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> no
       } else if (verdict == Verdict.HELD || isNewest) {
         return;
       }
+    }
+  }
+
+  /**
+   * Marks the newest chain if the cluster has since started empty under the same ID. This evidence
+   * outlasts compactions, but must also precede a new base.
+   */
+  void markIfBootstrappedAgain(long id, long incarnation) throws IOException {
+    Listing listing = files.listing();
+    Optional<Chain> newest = Chain.newest(listing.chains(id), id);
+    if (newest.isPresent()
+        && !listing.isMarked(newest.get().base())
+        && Incarnation.differ(incarnationOf(newest.get().base()), incarnation)
+        && examine(newest.get().last()) != Verdict.HELD) {
+      mark(newest.get().last());
+    }
+  }
+
+  private long incarnationOf(BackupPart base) throws IOException {
+    try {
+      return files.head(base).map(PartHead::incarnation).orElse(Incarnation.UNKNOWN);
+    } catch (BackupException.Damaged e) {
+      return Incarnation.UNKNOWN;
     }
   }
 

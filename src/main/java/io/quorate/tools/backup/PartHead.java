@@ -3,6 +3,7 @@ package io.quorate.tools.backup;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.Incarnation;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.Fingerprint;
@@ -13,21 +14,34 @@ import java.util.List;
  * The first record of a part: the states between which it lies.
  *
  * <pre>
- * 4 | start | end | compact revision (8) | users and roles, see {@link AuthCodec} [| times]
+ * 4 | start | end | compact revision (8) | users and roles, see {@link AuthCodec}
+ *   [| times [| incarnation (8)]]
  * </pre>
  *
- * <p>Earlier releases neither write nor read the times.
+ * <p>Earlier releases neither write nor read the optional fields.
  *
  * @param start the keys that the part follows; for a base the same as {@code end}
  * @param end the keys at its last revision
  * @param compacted the revision of the cluster's last compaction; -1 for none
  * @param auth the users and roles when it was made
  * @param times those of its changes, as far as they are known
+ * @param incarnation that of the cluster; only a base knows it
  */
 record PartHead(
-    Fingerprint start, Fingerprint end, long compacted, AuthState auth, List<TimeMark> times) {
+    Fingerprint start,
+    Fingerprint end,
+    long compacted,
+    AuthState auth,
+    List<TimeMark> times,
+    long incarnation) {
   /** The kind of this record, which no {@link HistoryRecord} has. */
   private static final int KIND = 4;
+
+  /** The head of changes. */
+  PartHead(
+      Fingerprint start, Fingerprint end, long compacted, AuthState auth, List<TimeMark> times) {
+    this(start, end, compacted, auth, times, Incarnation.UNKNOWN);
+  }
 
   Bytes encode() {
     return new ByteWriter(256)
@@ -37,6 +51,7 @@ record PartHead(
         .putLong(compacted)
         .putBytes(AuthCodec.encode(auth))
         .putBytes(TimeMark.encode(times))
+        .putLong(incarnation)
         .toBytes();
   }
 
@@ -52,6 +67,7 @@ record PartHead(
         Fingerprint.decode(in.getBytes()),
         in.getLong(),
         AuthCodec.decode(in.getBytes()),
-        in.isAtEnd() ? List.of() : TimeMark.decode(in.getBytes()));
+        in.isAtEnd() ? List.of() : TimeMark.decode(in.getBytes()),
+        in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong());
   }
 }

@@ -177,6 +177,32 @@ class ExactRestoreTest {
   }
 
   @Test
+  void noticesALostVolumeAfterItsRevisionsWereReusedAndCompacted() throws Exception {
+    put("a");
+    backUp();
+    serial++;
+    replaceMember();
+    put("b");
+    get(client.compact(put("c"), true));
+    backUp();
+    assertThat(refused()).contains("writes that the cluster has lost");
+  }
+
+  @Test
+  void listFailsTheCheckOfAgeIfTheLastBackupCannotBeRestored() throws Exception {
+    String[] list = {"backup", "list", "--target=" + target, "--max-age=1h"};
+    backUp();
+    put("a");
+    backUp();
+    Path missing = target.resolve(lastPart().name());
+    put("b");
+    backUp();
+    UtlRun.ok(list);
+    Files.delete(missing);
+    assertThat(UtlRun.of(list).text()).containsPattern("Error: a part before \\S+ is missing");
+  }
+
+  @Test
   void noticesTheLossOfWritesAfterAMissingPart() throws Exception {
     backUp();
     put("a");

@@ -39,7 +39,7 @@ final class BackupListCommand implements Callable<Integer> {
   @Option(
       names = "--max-age",
       paramLabel = "TIME",
-      description = "fail if the last backup is older than this")
+      description = "fail if the last backup is older than this, or lacks a part")
   private Optional<String> ageMax = Optional.empty();
 
   @Override
@@ -86,11 +86,16 @@ final class BackupListCommand implements Callable<Integer> {
         .map(Chain::base)
         .filter(listing::isMarked)
         .forEach(base -> err.println(base.markText()));
+    chains.forEach(chain -> chain.gap().ifPresent(err::println));
     err.flush();
   }
 
   private static void checkAge(List<Chain> chains, Duration most) throws BackupException {
     Instant last = RestorePoint.end(chains);
+    Optional<String> gap = chains.getLast().gap();
+    if (gap.isPresent()) {
+      throw new BackupException(gap.get());
+    }
     if (last.isAfter(Instant.now().plus(most))) {
       throw new BackupException("the last backup is from " + last + ", in the future");
     }

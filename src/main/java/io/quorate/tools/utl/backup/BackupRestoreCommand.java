@@ -124,7 +124,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
     member.create(source, bump, "restoring", spec.commandLine().getErr());
     String flags = same + (member.bump().isEmpty() ? " --bump-revision " + bump.skipped() : "");
     if (!flags.isEmpty()) {
-      note("for the other members, add" + flags);
+      note("repeat this command for the other members, and add" + flags);
     }
     return bump.restored();
   }
