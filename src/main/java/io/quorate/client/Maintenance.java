@@ -110,6 +110,7 @@ public final class Maintenance {
    * @param largestRevisionBytes an estimate of the heap that the largest of these revisions takes
    * @param auth the current users and roles, with the hashes of passwords
    * @param times the times of these revisions, as far as they are known
+   * @param incarnation the random ID of the cluster's bootstrap; 0 if it is unknown
    */
   public record Proof(
       long revision,
@@ -118,25 +119,8 @@ public final class Maintenance {
       Fingerprints fingerprints,
       long largestRevisionBytes,
       Bytes auth,
-      Bytes times) {
-    /** A history without times. */
-    public Proof(
-        long revision,
-        long appliedIndex,
-        long compactRevision,
-        Fingerprints fingerprints,
-        long largestRevisionBytes,
-        Bytes auth) {
-      this(
-          revision,
-          appliedIndex,
-          compactRevision,
-          fingerprints,
-          largestRevisionBytes,
-          auth,
-          Bytes.EMPTY);
-    }
-
+      Bytes times,
+      long incarnation) {
     /**
      * The hashes of a history.
      *
@@ -271,7 +255,8 @@ public final class Maintenance {
             Bytes.wrap(response.getChanges().toByteArray())),
         response.getLargestRevisionBytes(),
         Bytes.wrap(response.getAuth().toByteArray()),
-        Bytes.wrap(response.getTimes().toByteArray()));
+        Bytes.wrap(response.getTimes().toByteArray()),
+        response.getIncarnation());
   }
 
   /** Lists the active alarms; linearizable. */

@@ -105,6 +105,7 @@ record BackupService(
         .setLargestRevisionBytes(proof.largestRevisionBytes())
         .setCompactRevision(view.compacted())
         .setTimes(string(TimeMark.encode(times)))
+        .setIncarnation(state.summary().incarnation())
         .setAuth(string(AuthCodec.encode(auth)))
         .build();
   }

@@ -387,7 +387,8 @@ public final class Backup {
               Fingerprint.decode(proof.fingerprints().end()),
               proof.compactRevision(),
               AuthCodec.decode(proof.auth()),
-              TimeMark.decode(proof.times()));
+              TimeMark.decode(proof.times()),
+              proof.incarnation());
       return Optional.of(
           store(
               part,
@@ -424,13 +425,16 @@ public final class Backup {
         long interruptions = changes.interruptions();
         AuthState auth = last.head().auth();
         long compacted = last.head().compacted();
+        long incarnation = last.head().incarnation();
         if (interruptions != trusted || !cluster.hasUsers(auth)) {
           Maintenance.Proof proof = prove(last.part(), revision, endOf(last, steps), revision);
           auth = AuthCodec.decode(proof.auth());
           compacted = proof.compactRevision();
+          incarnation = proof.incarnation();
           trusted = interruptions;
         }
-        last = append(last, changes, steps, new Reached(begun, auth, compacted), onAdded);
+        last =
+            append(last, changes, steps, new Reached(begun, auth, compacted, incarnation), onAdded);
         Duration lag = Duration.between(begun, clock.instant());
         if (isRecent(begun) || (lag.compareTo(shortest) >= 0 && lag.compareTo(SLOW_LAG_MAX) <= 0)) {
           return last.part();
@@ -445,7 +449,7 @@ public final class Backup {
   }
 
   /** What the cluster had at the end of some steps. */
-  private record Reached(Instant time, AuthState auth, long compacted) {}
+  private record Reached(Instant time, AuthState auth, long compacted, long incarnation) {}
 
   private static Fingerprint endOf(Stored from, List<Step> steps) {
     return from.head().end().plus(steps.get(steps.size() - 1).growth());
@@ -472,7 +476,8 @@ public final class Backup {
               // A restore to any revision of the part compacts here.
               Math.min(end.compacted(), part.after()),
               end.auth(),
-              step.times());
+              step.times(),
+              end.incarnation());
       last = store(part, head, out -> changes.write(part.after(), part.revision(), out));
       listener.accept(part);
     }
@@ -569,7 +574,8 @@ public final class Backup {
       if (!endOf(previous, steps).equals(head.end())) {
         throw new BackupException.Discontinued(HISTORY_CHANGED);
       }
-      Reached end = new Reached(base.part().time(), head.auth(), head.compacted());
+      Reached end =
+          new Reached(base.part().time(), head.auth(), head.compacted(), head.incarnation());
       append(previous, changes, steps, end, part -> {});
     } catch (BackupException.Discontinued e) {
       notes.accept(NOT_CONTINUED + e.getMessage());

@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import io.quorate.base.Incarnation;
+import io.quorate.core.mvcc.KvStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -51,16 +52,17 @@ record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> no
     Listing listing = files.listing();
     Optional<Chain> newest = Chain.newest(listing.chains(id), id);
     if (newest.isPresent()
+        && newest.get().revision() > KvStore.FIRST_REVISION
         && !listing.isMarked(newest.get().base())
-        && Incarnation.differ(incarnationOf(newest.get().base()), incarnation)
+        && Incarnation.differ(incarnationOf(newest.get().last()), incarnation)
         && examine(newest.get().last()) != Verdict.HELD) {
       mark(newest.get().last());
     }
   }
 
-  private long incarnationOf(BackupPart base) throws IOException {
+  private long incarnationOf(BackupPart part) throws IOException {
     try {
-      return files.head(base).map(PartHead::incarnation).orElse(Incarnation.UNKNOWN);
+      return files.head(part).map(PartHead::incarnation).orElse(Incarnation.UNKNOWN);
     } catch (BackupException.Damaged e) {
       return Incarnation.UNKNOWN;
     }

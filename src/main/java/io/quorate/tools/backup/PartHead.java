@@ -25,7 +25,7 @@ import java.util.List;
  * @param compacted the revision of the cluster's last compaction; -1 for none
  * @param auth the users and roles when it was made
  * @param times those of its changes, as far as they are known
- * @param incarnation that of the cluster; only a base knows it
+ * @param incarnation that of the cluster at its last revision
  */
 record PartHead(
     Fingerprint start,
@@ -36,12 +36,6 @@ record PartHead(
     long incarnation) {
   /** The kind of this record, which no {@link HistoryRecord} has. */
   private static final int KIND = 4;
-
-  /** The head of changes. */
-  PartHead(
-      Fingerprint start, Fingerprint end, long compacted, AuthState auth, List<TimeMark> times) {
-    this(start, end, compacted, auth, times, Incarnation.UNKNOWN);
-  }
 
   Bytes encode() {
     return new ByteWriter(256)

@@ -3,7 +3,6 @@ package io.quorate.tools.offline;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.DataDirLayout;
-import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
@@ -192,11 +191,6 @@ public final class MemberFiles implements AutoCloseable {
       lastEntryToApply();
     }
     return dir.requestForceNew();
-  }
-
-  /** The id of the member, as etcd prints it. */
-  String memberId() throws DataDirException {
-    return MemberIdentity.hex(owner().identity().memberId());
   }
 
   @Override

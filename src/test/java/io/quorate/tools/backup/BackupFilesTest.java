@@ -39,7 +39,8 @@ class BackupFilesTest {
           new Fingerprint(3, 4),
           5,
           AuthState.INITIAL,
-          List.of(new TimeMark(6, 7), new TimeMark(9, 8)));
+          List.of(new TimeMark(6, 7), new TimeMark(9, 8)),
+          0);
 
   /** Three chunks, of which the last one is short. */
   private static final int CONTENT_BYTES = 2 * SealedOutput.CHUNK_BYTES + 1000;

@@ -61,7 +61,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             lost,
-            new PartHead(head.end(), end, -1, head.auth(), List.of()),
+            new PartHead(head.end(), end, -1, head.auth(), List.of(), 0),
             out -> PartReader.write(new HistoryRecord.Write(pair.apply(value)).encode(), out));
     return lost;
   }
@@ -117,7 +117,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             base.next(revision + 2, noted.plusSeconds(3)),
-            new PartHead(head.end(), head.end(), -1, head.auth(), List.of()),
+            new PartHead(head.end(), head.end(), -1, head.auth(), List.of(), 0),
             out -> {
               PartReader.write(moment.apply(noted), out);
               PartReader.write(moment.apply(noted.plusSeconds(1)), out);
@@ -145,7 +145,7 @@ class BackupHistoryTest extends BackupFixture {
     files()
         .write(
             base,
-            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL, List.of()),
+            new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL, List.of(), 0),
             out -> Files.copy(temp.resolve("snapshot.db"), out));
     assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
     assertThat(text.toString()).contains("differ from the fingerprint in " + base.name());

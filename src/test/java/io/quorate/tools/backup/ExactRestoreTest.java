@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore with no optional flags gives what was asked for, or fails and says how to go on. */
 @Tag("slow")
@@ -135,6 +137,7 @@ class ExactRestoreTest {
     // The next revisions do not inherit the times of the removed ones.
     Instant later = BackupFixture.nextSecond();
     put("new");
+    get(client.maintenance().defragment());
     stop();
     UtlRun.ok("verify", dir().toString());
     replaceMember();
@@ -186,6 +189,23 @@ class ExactRestoreTest {
     get(client.compact(put("c"), true));
     backUp();
     assertThat(refused()).contains("writes that the cluster has lost");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEmptyStoreLosesNothingWithItsVolume(boolean isContinued) throws Exception {
+    backUp();
+    serial++;
+    replaceMember();
+    put("a");
+    if (isContinued) {
+      backUp();
+    }
+    put("b");
+    long last = put("c");
+    get(client.compact(last, true));
+    backUp();
+    assertThat(restored()).endsWith(" " + last + "\n");
   }
 
   @Test

@@ -34,7 +34,7 @@ class MomentSearchTest {
       List<TimeMark> marks = List.of(new TimeMark(revision, time));
       files.write(
           part,
-          new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL, marks),
+          new PartHead(Fingerprint.EMPTY, Fingerprint.EMPTY, -1, AuthState.INITIAL, marks, 0),
           out -> {});
       parts.add(part);
     }

@@ -95,7 +95,8 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
             fingerprints,
             1,
             AuthCodec.encode(AuthState.INITIAL),
-            TimeMark.encode(List.of())));
+            TimeMark.encode(List.of()),
+            0));
   }
 
   private Fingerprint changes(long after, long to) {
@@ -154,7 +155,8 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
             Fingerprint.of(at(revision)),
             compacted,
             AuthState.INITIAL,
-            List.of());
+            List.of(),
+            0);
     Runnable once = duringSnapshot;
     duringSnapshot = () -> {};
     once.run();

@@ -36,7 +36,6 @@ import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.rpc.Rpc;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -201,7 +200,7 @@ public final class KvService implements KV {
       responder.checkRoom();
     }
     reply.enter(Stage.CONSENSUS);
-    long rewrites = rewrites(op);
+    long rewrites = QuotaCost.rewrites(op);
     if (rewrites == 0) {
       propose(client, op, responder, deletion == null);
       return reply.stage();
@@ -231,23 +230,6 @@ public final class KvService implements KV {
     if (releasesRequest) {
       call.releaseRequest();
     }
-  }
-
-  /** How many puts of a write keep their value, and so store it once more. */
-  private static long rewrites(KvOp op) {
-    return switch (op) {
-      case KvOp.Put put -> put.ignoreValue() ? 1 : 0;
-      case KvOp.Txn txn -> Math.max(rewrites(txn.success()), rewrites(txn.failure()));
-      case KvOp.Range _, KvOp.DeleteRange _ -> 0;
-    };
-  }
-
-  private static long rewrites(List<KvOp> ops) {
-    long count = 0;
-    for (KvOp op : ops) {
-      count += rewrites(op);
-    }
-    return count;
   }
 
   /** Whether the response to a write contains pairs. */

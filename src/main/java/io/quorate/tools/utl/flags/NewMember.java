@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
@@ -124,17 +123,10 @@ public final class NewMember {
   }
 
   /**
-   * Creates the data directory.
+   * Creates the data directory. The member creates its log at its first start.
    *
-   * @param source the source of the store, given its path and whether to skip the check of its hash
    * @param what the operation, for the progress bar
    */
-  public void create(
-      Path path, BiFunction<Path, Boolean, StoreSource> source, String what, PrintWriter err) {
-    create(source.apply(path, skipHashCheck), what, err);
-  }
-
-  /** The same for any source. The member creates its log at its first start. */
   public void create(StoreSource source, String what, PrintWriter err) {
     long revisions = bump().orElse(0L);
     checkFlags(revisions != 0, markCompacted.orElse(false));

@@ -53,7 +53,7 @@ public final class ImportCommand implements Callable<Integer> {
     if (Files.isDirectory(path)) {
       member.create(new EtcdDataDir(path, member.walDir()), "importing", err);
     } else {
-      member.create(path, AnySnapshot::new, "importing", err);
+      member.create(new AnySnapshot(path, member.skipsHashCheck()), "importing", err);
     }
     return 0;
   }

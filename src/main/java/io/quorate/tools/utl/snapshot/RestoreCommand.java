@@ -44,8 +44,7 @@ final class RestoreCommand implements Callable<Integer> {
           Exit.BAD_ARGUMENTS, "snapshot restore requires exactly one argument");
     }
     member.create(
-        Path.of(files.get(0)),
-        (file, skipHashCheck) -> new AnySnapshot(file, skipHashCheck, rows.isSkipped()),
+        new AnySnapshot(Path.of(files.get(0)), member.skipsHashCheck(), rows.isSkipped()),
         "restoring",
         spec.commandLine().getErr());
     return 0;
