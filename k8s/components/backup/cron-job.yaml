@@ -46,9 +46,9 @@ spec:
                 - --encryption-key-file=/etc/quorate/backup/key
                 - --keep=7
                 - --endpoints=https://quorate:2379
-                - --cacert=/etc/quorate/user-tls/ca.crt
-                - --cert=/etc/quorate/user-tls/tls.crt
-                - --key=/etc/quorate/user-tls/tls.key
+                - --cacert=/etc/quorate/backup-tls/ca.crt
+                - --cert=/etc/quorate/backup-tls/tls.crt
+                - --key=/etc/quorate/backup-tls/tls.key
               env:
                 - name: TARGET
                   valueFrom:
@@ -84,8 +84,8 @@ spec:
                 - name: backup
                   mountPath: /etc/quorate/backup
                   readOnly: true
-                - name: user-tls
-                  mountPath: /etc/quorate/user-tls
+                - name: backup-tls
+                  mountPath: /etc/quorate/backup-tls
                   readOnly: true
           volumes:
             # Holds a copy of the store while a base is made, and the changes meanwhile. The job
@@ -96,7 +96,7 @@ spec:
               secret:
                 secretName: quorate-backup
                 defaultMode: 0440
-            - name: user-tls
+            - name: backup-tls
               secret:
-                secretName: quorate-user-tls
+                secretName: quorate-backup-tls
                 defaultMode: 0440

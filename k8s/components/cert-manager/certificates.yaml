@@ -58,7 +58,7 @@ spec:
   issuerRef:
     name: quorate-client
 ---
-# For clients, such as kube-apiserver, etcdctl and backups.
+# For clients, such as kube-apiserver and etcdctl.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
@@ -66,6 +66,24 @@ metadata:
 spec:
   commonName: quorate-user
   secretName: quorate-user-tls
+  secretTemplate:
+    labels:
+      app.kubernetes.io/name: quorate
+  privateKey:
+    algorithm: ECDSA
+    rotationPolicy: Always
+  usages: [digital signature, client auth]
+  issuerRef:
+    name: quorate-client
+---
+# For the backup job, whose user needs the root role.
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: quorate-backup-tls
+spec:
+  commonName: quorate-backup
+  secretName: quorate-backup-tls
   secretTemplate:
     labels:
       app.kubernetes.io/name: quorate
