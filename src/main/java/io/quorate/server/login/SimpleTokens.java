@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>When there are many, further logins of a user share one entry of the table, so that no token
  * has to end. Their prefix is {@code secret-nonce-revision}, and the secret alone proves the user.
  * Each such login carries the secret in the log, so a member that has restarted learns it again.
+ * Such a token gets an entry of its own at its first use, so that it keeps no other one alive.
  *
  * <p>A login that a change of users has overtaken must not revive a revoked secret, so it counts
  * only at the revision that it names. Version 0.4.0 remembers the whole token in any case, which
@@ -43,6 +44,9 @@ final class SimpleTokens implements TokenProvider {
 
   /** So many of the latest logins stay in a full table, since their first use is yet to come. */
   private static final int UNUSED_MIN = 1_000;
+
+  /** No issued token is longer. */
+  private static final int TOKEN_CHARS_MAX = 80;
 
   private static final char SEPARATOR = '-';
   private static final int PREFIX_LETTERS = 16;
@@ -138,8 +142,28 @@ final class SimpleTokens implements TokenProvider {
 
   @Override
   public synchronized @Nullable AuthInfo verify(String token, long revision) {
-    User user = use(key(token), nanoTime.getAsLong());
+    long now = nanoTime.getAsLong();
+    User user = use(token, now);
+    if (user == null) {
+      user = useShared(token, now);
+    }
     return user == null ? null : new AuthInfo(user.name, revision);
+  }
+
+  /** Prolongs the shared entry only if the table has no room for one of the token's own. */
+  private @Nullable User useShared(String token, long now) {
+    endExpired(now);
+    String secret = key(token);
+    if (size() >= TOKENS_MAX / 2 || token.length() > TOKEN_CHARS_MAX) {
+      return use(secret, now);
+    }
+    Login shared = (used.containsKey(secret) ? used : unused).get(secret);
+    if (shared == null) {
+      return null;
+    }
+    shared.user().entries++;
+    used.put(token, new Login(shared.user(), now + ttlNanos));
+    return shared.user();
   }
 
   /** Prolongs an entry, and returns its user; null if it is unknown or has expired. */

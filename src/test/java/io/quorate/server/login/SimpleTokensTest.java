@@ -148,6 +148,20 @@ class SimpleTokensTest {
   }
 
   @Test
+  void sharedTokenExpiresAlthoughAnotherIsUsed() {
+    reachTheLimit();
+    String idle = logIn("alice", 2_000);
+    String active = logIn("alice", 2_001);
+    for (int i = 0; i < 4; i++) {
+      pass(100);
+      assertThat(isValid(active)).isTrue();
+    }
+    assertThat(isValid(idle)).isFalse();
+    tokens.invalidate("alice");
+    assertThat(isValid(active)).isFalse();
+  }
+
+  @Test
   void tableThatOtherMembersFillKeepsWhatWasUsedHere() {
     String watching = logIn("alice", 1);
     assertThat(isValid(watching)).isTrue();
