@@ -62,6 +62,12 @@ public record ChannelSettings(
         endpoints, discovery, tls, Optional.of(who), timeouts, routing, ioThreads);
   }
 
+  /** The same without a user. */
+  public ChannelSettings withoutCredentials() {
+    return new ChannelSettings(
+        endpoints, discovery, tls, Optional.empty(), timeouts, routing, ioThreads);
+  }
+
   /** Returns a copy with other time-outs. */
   public ChannelSettings with(Timeouts other) {
     return new ChannelSettings(endpoints, discovery, tls, credentials, other, routing, ioThreads);

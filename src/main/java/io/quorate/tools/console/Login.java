@@ -17,6 +17,9 @@ final class Login implements AutoCloseable {
   /** The page waits for the probe before it shows anything. */
   private static final Duration PROBE_MAX = Duration.ofSeconds(2);
 
+  /** A token that no member accepts. Without one, a client certificate would act as a login. */
+  private static final String NOBODY = "logged-out";
+
   private final Target flags;
   private final boolean allowsWrites;
   private volatile Cluster cluster;
@@ -70,7 +73,7 @@ final class Login implements AutoCloseable {
   }
 
   Json logOut() {
-    replace(new Cluster(flags));
+    replace(new Cluster(new Target(flags.settings().withoutCredentials(), flags.tls(), NOBODY)));
     return session();
   }
 

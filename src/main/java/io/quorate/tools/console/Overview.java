@@ -26,6 +26,7 @@ final class Overview {
         new Json()
             .integer("time", sample.millis())
             .integer("intervalMillis", Monitor.INTERVAL.toMillis());
+    cluster.user().ifPresent(user -> json.label("user", user));
     sample.problem().ifPresent(why -> json.object("problem", why.json()));
     sample.newest().ifPresent(status -> json.id("clusterId", status.getHeader().getClusterId()));
     sample

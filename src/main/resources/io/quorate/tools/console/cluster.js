@@ -46,7 +46,9 @@ export function followCluster() {
       leaderless.set(null);
       reload();
     }
-    if (next.data?.problem?.code === 'login' && !session.get().login) readSession();
+    // The login may have ended, or another window may have changed it.
+    const ended = next.data?.problem?.code === 'login' && !session.get().login;
+    if (ended || (!next.error && next.data.user !== session.get().user)) readSession();
     timer = setTimeout(poll, POLL_MILLIS);
   })();
   return () => {

@@ -90,6 +90,8 @@ function Dialog({ request }) {
 export function Writes() {
   const request = question.use();
   const message = notice.use();
+  // A question may show what only the previous user was allowed to see.
+  useLayoutEffect(() => question.set(null), [session.use()?.user]);
   return html`
     ${request && html`<${Dialog} key=${request} request=${request} />`}
     <div class="notices" role="status">

@@ -302,8 +302,10 @@ class ClusterRoutesIT {
     await().until(() -> api.post("logout").get("login").asBoolean());
     assertThat(api.get("overview").at("/members/0/up").asBoolean()).isFalse();
 
-    assertThat(error(own(new ApiClient(member.url(), "--user=root:right")).get("access")))
-        .isEmpty();
+    ApiClient root = own(new ApiClient(member.url(), "--user=root:right"));
+    assertThat(error(root.get("access"))).isEmpty();
+    assertThat(root.post("logout").get("login").asBoolean()).isTrue();
+    assertThat(error(root.get("access"))).isEqualTo("login");
     ApiClient refused = own(new ApiClient(member.url(), "--user=root:wrong"));
     await()
         .until(

@@ -707,6 +707,19 @@ class PageIT {
     assertThat(tab.find(AriaRole.TEXTBOX, "Only under the prefix")).hasValue("/app/");
     tab.item("config").click();
     assertThat(tab.value()).containsText("replicas");
+
+    // Another window logs out.
+    tab.page.evaluate(
+        "fetch('/api/logout', {method: 'POST', body: '{}', headers: {'Content-Type':"
+            + " 'application/json', Authorization: 'Bearer ' + localStorage.token}})");
+    logIn("root", "sesame");
+    assertThat(tab.button("root")).isVisible();
+    tab.page.evaluate(
+        "fetch('/api/login', {method: 'POST', body: JSON.stringify({user: 'reader',"
+            + " password: 'sesame'}),"
+            + " headers: {'Content-Type': 'application/json',"
+            + " Authorization: 'Bearer ' + localStorage.token}})");
+    assertThat(tab.button("reader")).isVisible();
   }
 
   private void logIn(String user, String password) {
