@@ -115,6 +115,10 @@ public final class Http2FaultProxy implements AutoCloseable {
         ProxyConnection connection =
             new ProxyConnection(client, new Socket(InetAddress.getLoopbackAddress(), target));
         connections.add(connection);
+        if (server.isClosed()) {
+          // It was accepted just before the others were cut.
+          cut();
+        }
         start(connection::up);
         start(connection::down);
       } catch (IOException e) {
