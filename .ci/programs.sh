@@ -125,6 +125,10 @@ need_ip() { has ip || from_apt iproute2; }
 need_locales() { [ -f /usr/share/i18n/locales/tr_TR ] || from_apt locales; }
 need_gradle() { has gradle || from_conda gradle gradle; }
 need_bindfs() { has bindfs || from_apt bindfs; }
+need_mkfs() {
+  has mkfs.xfs || from_apt xfsprogs
+  has mkfs.btrfs || from_apt btrfs-progs
+}
 need_jq() { has jq || from_apt jq; }
 need_faketime() { has faketime || from_apt faketime; }
 need_chromium() {

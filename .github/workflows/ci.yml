@@ -94,6 +94,7 @@ jobs:
           - chart
           - kubeadm
           - kubeadm-takeover
+          - filesystems
           - portability
     steps:
       # Without Git, the checkout would not be a repository. Its folder belongs to the runner's user.

@@ -8,15 +8,16 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The feature gates of etcd 3.7.4. Quorate has no use for them: what they enable is always on, such
- * as the checks for corruption, or concerns a part that Quorate does not have. So they are only
- * checked.
+ * The feature gates of etcd 3.7.4. Only {@code SetMemberLocalAddr} has an effect. What the others
+ * enable is always on, such as the checks for corruption, or concerns a part that Quorate does not
+ * have.
  */
 public final class FeatureGates {
   private static final String ALL_ALPHA = "AllAlpha";
   private static final String ALL_BETA = "AllBeta";
   private static final String LEASE_CHECKPOINT = "LeaseCheckpoint";
   private static final String LEASE_CHECKPOINT_PERSIST = "LeaseCheckpointPersist";
+  private static final String LOCAL_ADDRESS = "SetMemberLocalAddr";
   private static final Set<String> NAMES =
       Set.of(
           ALL_ALPHA,
@@ -27,7 +28,7 @@ public final class FeatureGates {
           LEASE_CHECKPOINT,
           LEASE_CHECKPOINT_PERSIST,
           "PriorityRequest",
-          "SetMemberLocalAddr",
+          LOCAL_ADDRESS,
           "StopGRPCServiceOnDefrag",
           "TxnModeWriteWithSharedBuffer");
 
@@ -50,6 +51,11 @@ public final class FeatureGates {
   /** All gates in alphabetical order, as they are with the flag's value {@code gates}. */
   public static List<Feature> all(Map<String, Boolean> gates) {
     return NAMES.stream().sorted().map(name -> feature(name, gates)).toList();
+  }
+
+  /** Whether a member with {@code features} dials its peers from its advertised address. */
+  public static boolean setsLocalAddress(List<Feature> features) {
+    return features.stream().anyMatch(gate -> gate.name().equals(LOCAL_ADDRESS) && gate.enabled());
   }
 
   private static Feature feature(String name, Map<String, Boolean> gates) {

@@ -372,11 +372,7 @@ public enum Flag {
   COMPACT_HASH_CHECK_TIME(
       WITHOUT_EFFECT, DURATION, "1m", "members compare their state every second"),
   LOGGER(WITHOUT_EFFECT, STRING, "zap", "there is only one logger"),
-  FEATURE_GATES(
-      WITHOUT_EFFECT,
-      Kind.GATES,
-      "",
-      "the features behind etcd's gates are always on, or do not apply to Quorate"),
+  FEATURE_GATES(Kind.GATES, "", "etcd's feature gates; only SetMemberLocalAddr has an effect"),
   V2_DEPRECATION(WITHOUT_EFFECT, Kind.STAGES, "write-only", "Quorate has no v2 store"),
 
   CONFIG_FILE(

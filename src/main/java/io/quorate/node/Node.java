@@ -46,18 +46,20 @@ public final class Node implements MemberFacts {
    * @param dataDirVersion makes a version of the data directory durable, as {@link
    *     io.quorate.node.raft.RaftOwner#raiseDataDir}
    * @param storeFile see {@link io.quorate.storage.lmdb.LmdbStore#observeFile}
+   * @param defragmented deletes other files that have compacted values; may block
    */
   public record Listeners(
       ProposalObserver proposals,
       LoginListener logins,
       IntConsumer dataDirVersion,
-      Consumer<Optional<Path>> storeFile) {
+      Consumer<Optional<Path>> storeFile,
+      Runnable defragmented) {
     /** Listeners that do nothing. */
     public static final Listeners NONE = new Listeners(ProposalObserver.NONE, LoginListener.NONE);
 
     /** Listeners of a member without a data directory, which only tests have. */
     public Listeners(ProposalObserver proposals, LoginListener logins) {
-      this(proposals, logins, version -> {}, file -> {});
+      this(proposals, logins, version -> {}, file -> {}, () -> {});
     }
   }
 
@@ -164,7 +166,7 @@ public final class Node implements MemberFacts {
         parts.heap,
         parts.cluster.peerMetrics(),
         parts.corruption,
-        page -> parts.undo.writeTo(page, state().auth().isEnabled()),
+        parts.undo::writeTo,
         new SettingsMetrics(parts.settings, parts.diskSpace));
   }
 

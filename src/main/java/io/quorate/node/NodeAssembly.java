@@ -54,6 +54,7 @@ import io.quorate.node.store.CompactionPacer;
 import io.quorate.node.store.HashCache;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.KeyReads;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
@@ -117,13 +118,14 @@ final class NodeAssembly {
   final UndoHistory undo;
   final NoSpaceAlarmCluster alarmCluster;
   final LeasePort leasePort;
+  final ReaderBudget readerBudget;
+  final HashCache hashes = new HashCache();
 
   private final HistoryCheck history;
   private final Host host;
   private final Clock clock;
   private final NodeLimits limits;
   private final Node.Listeners listeners;
-  private final HashCache hashes = new HashCache();
   private final CompactionPacer pacer;
   private final LeaseRevocations revocations = new LeaseRevocations();
   private final NoSpaceReport noSpaceReport;
@@ -153,7 +155,8 @@ final class NodeAssembly {
     }
     // The store can be read, and peers can connect, before the state machine is restored.
     MemtableView none = new KvStore(meta().revision(), meta().compacted(), 0).memtables();
-    reader = new StoreReader(clock, disk, none, this::readFailed);
+    readerBudget = new ReaderBudget(disk, diskSpace);
+    reader = new StoreReader(clock, disk, readerBudget, none, this::readFailed);
     keyReads = newKeyReads();
     holds = new CompactionHold(clock::nanoTime, CompactionHold.HOLD_MAX);
     inFlight = newInFlight();
@@ -169,7 +172,7 @@ final class NodeAssembly {
     history =
         new HistoryCheck(state, threads, requests, cluster, corruption, settings.requestTimeout());
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
-    maintenance = new StoreMaintenance(disk, diskSpace, reader, hashes, metrics, threads, actors);
+    maintenance = new StoreMaintenance(this, listeners.defragmented());
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
     pacer =
         new CompactionPacer(
@@ -326,6 +329,7 @@ final class NodeAssembly {
         disk,
         () -> disk.importBytes() + alarmCluster.unwrittenBytes(),
         maintenance::checkpoint,
+        readerBudget,
         new SnapshotRoom(diskSpace, clock::nanoTime),
         corruption::snapshotReceived,
         this::requestCount,
@@ -374,6 +378,7 @@ final class NodeAssembly {
         settings.space().pace(),
         new Checkpointer.Dependencies(
             holds,
+            readerBudget,
             undo,
             hashes,
             pacer,

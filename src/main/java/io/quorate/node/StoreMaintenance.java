@@ -7,10 +7,9 @@ import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.FinishedCheckpoint;
 import io.quorate.node.store.HashCache;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.MemberThreads;
-import io.quorate.platform.files.DiskFullException;
-import io.quorate.platform.files.DiskSpace;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotPages;
 import java.io.IOException;
@@ -25,28 +24,23 @@ import java.util.concurrent.CompletionStage;
  */
 public final class StoreMaintenance {
   private final LmdbStore disk;
-  private final DiskSpace space;
+  private final ReaderBudget budget;
+  private final Defragmentation defragmentation;
   private final StoreReader reader;
   private final HashCache hashes;
   private final NodeMetrics metrics;
   private final MemberThreads threads;
   private final NodeActors actors;
 
-  StoreMaintenance(
-      LmdbStore disk,
-      DiskSpace space,
-      StoreReader reader,
-      HashCache hashes,
-      NodeMetrics metrics,
-      MemberThreads threads,
-      NodeActors actors) {
-    this.disk = disk;
-    this.space = space;
-    this.reader = reader;
-    this.hashes = hashes;
-    this.metrics = metrics;
-    this.threads = threads;
-    this.actors = actors;
+  StoreMaintenance(NodeAssembly node, Runnable onDefragmented) {
+    this.disk = node.disk;
+    this.budget = node.readerBudget;
+    this.defragmentation = new Defragmentation(node, onDefragmented);
+    this.reader = node.reader;
+    this.hashes = node.hashes;
+    this.metrics = node.metrics;
+    this.threads = node.threads;
+    this.actors = node.actors;
   }
 
   /** The bytes of the store's file that are in use or kept for reuse. */
@@ -66,20 +60,14 @@ public final class StoreMaintenance {
     return done;
   }
 
-  /** Copies the store into a smaller file; completes when that one is in use. */
+  /** See {@link Defragmentation}. */
   public CompletionStage<Checkpointer.Done> defragment() {
-    if (space.isWriteWaiting()) {
-      return CompletableFuture.failedFuture(new IOException(DiskFullException.REASON));
-    }
-    // Rows that a compaction has yet to remove would leave holes in the smaller file.
-    return metrics.defragmenting(
-        checkpoint()
-            .thenCompose(index -> hashes.whenCompacted())
-            .thenCompose(compacted -> {
-              CompletableFuture<Checkpointer.Done> done = new CompletableFuture<>();
-              actors.checkpointer().tell(new Checkpointer.Defragment(done));
-              return done;
-            }));
+    return defragmentation.run();
+  }
+
+  /** What an open snapshot draws on. */
+  public ReaderBudget readerBudget() {
+    return budget;
   }
 
   /** Completes when no compaction has rows left to remove. */

@@ -54,6 +54,7 @@ record CallContext(EtcdServices.Logins logins, RequestTracing tracing, Optional<
         tracing.proposals(),
         new TokenListener(logins.tokens()),
         dataDir::raiseFormat,
-        dataDir::linkStore);
+        dataDir::linkStore,
+        dataDir::deleteEtcdFiles);
   }
 }

@@ -2,8 +2,11 @@ package io.quorate.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.IpAddresses;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.flags.FeatureGates;
 import io.quorate.net.peer.PeerTransport;
+import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Node;
@@ -13,11 +16,15 @@ import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.server.bootstrap.MemberStarter;
 import io.quorate.server.config.ServerConfig;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 
 /** Combines the configuration and the bootstrap into the settings of a {@link Node}. Stateless. */
 final class NodeFlags {
+  private static final String FLEET_LOCAL_ADDRESS =
+      "pekko.remote.artery.advanced.tcp.outbound-client-hostname";
+
   private NodeFlags() {}
 
   static NodeSettings settings(
@@ -58,5 +65,25 @@ final class NodeFlags {
         EtcdUrl.texts(config.urls().advertisePeer()),
         EtcdUrl.texts(config.urls().advertiseClient()),
         false);
+  }
+
+  /**
+   * With the gate {@code SetMemberLocalAddr}, peers are dialled from the first advertised address
+   * that is neither loopback nor unspecified, as in etcd.
+   */
+  static Config withLocalAddress(ServerConfig config, Config overrides) {
+    if (!FeatureGates.setsLocalAddress(config.metrics().features())) {
+      return overrides;
+    }
+    return config.urls().advertisePeer().stream()
+        .filter(url -> !url.isUnix())
+        .flatMap(url -> IpAddresses.canonical(url.host()).stream())
+        .map(InetAddress::ofLiteral)
+        .filter(address -> !address.isLoopbackAddress() && !address.isAnyLocalAddress())
+        .findFirst()
+        .map(InetAddress::getHostAddress)
+        .map(host -> Map.of(Sockets.LOCAL_ADDRESS, host, FLEET_LOCAL_ADDRESS, host))
+        .map(settings -> ConfigFactory.parseMap(settings).withFallback(overrides))
+        .orElse(overrides);
   }
 }

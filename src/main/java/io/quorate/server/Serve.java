@@ -152,8 +152,9 @@ public final class Serve {
         logging, new LogOutputs.Destinations(context.out(), context.err(), context.workingDir()));
     given.log();
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
-    Config overrides = ApplicationConf.load();
+    Config application = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
+    Config overrides = NodeFlags.withLocalAddress(config, application);
     if (config.storage().locksMemory()) {
       MemoryLock.lock();
     }
@@ -186,11 +187,15 @@ public final class Serve {
   }
 
   private ExitStatus serve(ServerConfig config, Config overrides) throws StartException {
+    CompletableFuture<Signal> stop = context.stop().toCompletableFuture();
+    if (!DataDir.awaitUsable(config.dataDir(), stop::isDone)) {
+      return stopped(Optional.empty(), stop.join());
+    }
     if (TakeoverDir.isDue(config.dataDir())) {
       try {
         TakeoverStart.run(config, overrides, context.stop());
       } catch (CancellationException cancelled) {
-        return stopped(Optional.empty(), context.stop().toCompletableFuture().join());
+        return stopped(Optional.empty(), stop.join());
       }
     }
     if (!DataDirLayout.isInitialized(config.dataDir())) {

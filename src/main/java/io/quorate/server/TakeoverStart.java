@@ -68,7 +68,7 @@ final class TakeoverStart {
     try {
       TakeoverStart start = new TakeoverStart(given.resolver().resolve(), true);
       run.inspect(
-          start.settings(overrides),
+          start.settings(NodeFlags.withLocalAddress(start.config, overrides)),
           start.checks(),
           StartLimit.find(context.env(), line -> HostCommand.run(SYSTEMCTL_MAX, line)));
     } catch (StartException e) {

@@ -71,6 +71,7 @@ final class Layers {
           "core.undo",
           "storage.lmdb",
           "storage.undo",
+          "storage.values",
           "storage.journal",
           "net.tls",
           "net.peer",
@@ -331,7 +332,8 @@ final class Layers {
           Map.entry("client.spring", Set.of("client", "client.micrometer", "client.opentelemetry")),
           // The tools share tools.cli. None of them imports the server.
           Map.entry("tools.cli", Set.of("base", "platform.files")),
-          Map.entry("tools.values", Set.of("base")),
+          Map.entry("storage.values", Set.of("base")),
+          Map.entry("tools.values", Set.of("base", "storage.values")),
           Map.entry("tools.inspect", Set.of("base", "proto", "client")),
           Map.entry(
               "tools.revert", Set.of("base", "proto", "client", "tools.inspect", "tools.values")),
@@ -357,6 +359,7 @@ final class Layers {
                   "base",
                   "tools.revert",
                   "platform.html",
+                  "storage.values",
                   "platform.process",
                   "proto",
                   "client",

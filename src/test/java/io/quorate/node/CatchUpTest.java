@@ -134,13 +134,13 @@ class CatchUpTest extends SimulatedCluster {
   void aSlowMemberLosesItsSnapshotBeforeTheLeadersDiskFills() {
     bootstrapFilled();
     long spare = 1 << 20;
-    Volume disk = new Volume(ROOMY.totalBytes(), ROOMY.reserveBytes() + spare);
+    Volume disk = new Volume(8 * spare, 3 * spare);
     volumes.put(leader().memberId(), disk);
     SimMachine member = returnAfter(KEYS * 2);
     member.chunkNanos = 30 * VirtualTime.SECONDS;
     writeUntil(() -> member.snapshots == 1);
     long before = leader().maintenance().fileBytes();
     write(WRITES_MAX);
-    assertThat(leader().maintenance().fileBytes() - before).isBetween(spare / 2, spare);
+    assertThat(leader().maintenance().fileBytes() - before).isBetween(spare / 4, spare);
   }
 }

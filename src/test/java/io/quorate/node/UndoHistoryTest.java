@@ -156,13 +156,12 @@ class UndoHistoryTest extends SimulatedCluster {
                 .changes())
         .extracting(SizedPair::valueBytes)
         .containsExactly(Retired.LOST, "before".length());
-    assertThat(metrics(false)).contains("eviction_age_seconds{prefix=\"/app/locks/*\"}");
-    assertThat(metrics(true)).contains("eviction_age_seconds{prefix=\"#").doesNotContain("locks");
+    assertThat(metrics()).contains("eviction_age_seconds{prefix=\"#").doesNotContain("locks");
   }
 
-  private String metrics(boolean hidesNames) {
+  private String metrics() {
     MetricsText page = new MetricsText();
-    leader().undo().writeTo(page, hidesNames);
+    leader().undo().writeTo(page);
     return page.toString();
   }
 
@@ -181,13 +180,13 @@ class UndoHistoryTest extends SimulatedCluster {
     delete("big/");
     compact();
     assertThat(past(1, "", then)).hasSize(40);
-    assertThat(metrics(false)).containsPattern("complete_seconds 2\\d\n");
+    assertThat(metrics()).containsPattern("complete_seconds 2\\d\n");
 
     undo = new UndoSettings(Duration.ofDays(1), 32 << 10, List.of());
     restart(1);
     assertThat(past(1, "", then)).hasSizeBetween(8, 21).allMatch(it -> it.contains("="));
     assertThat(past(1, "", earlier)).containsExactly("other=v");
-    assertThat(metrics(false)).contains("big/*").containsPattern("complete_seconds [1-9]\n");
+    assertThat(metrics()).contains("{prefix=").containsPattern("complete_seconds [1-9]\n");
   }
 
   @Test
@@ -276,5 +275,73 @@ class UndoHistoryTest extends SimulatedCluster {
         Files.createDirectories(store(1).resolve("undo")).resolve(file.getFileName()), content);
     start(1);
     assertThat(past(1, "", retire("new"))).containsExactly("new=v");
+  }
+
+  private static final String KEY_1 = "k8s:enc:aescbc:v1:key1:";
+  private static final String KEY_2 = "k8s:enc:aescbc:v1:key2:";
+
+  @Test
+  void anotherEncryptionErasesAllEarlierVersions() {
+    bootstrap(1);
+    put(leader(), "a", "oldest");
+    put(leader(), "b", KEY_1 + "x");
+    put(leader(), "c", KEY_2 + "x");
+    long first = leader().revision();
+    put(leader(), "a", "plain");
+    compact();
+    put(leader(), "a", "latest");
+    put(leader(), "b", KEY_1 + "y");
+    long second = leader().revision();
+    List.of("a", "b", "c").forEach(key -> put(leader(), key, KEY_2 + "z"));
+    long third = leader().revision();
+    List.of("a", "b", "c").forEach(this::delete);
+    compact();
+
+    assertThat(past(1, "", first)).containsExactly("a lost", "b lost", "c=" + KEY_2 + "x");
+    assertThat(past(1, "", first + 1)).containsExactly("a lost", "b lost", "c=" + KEY_2 + "x");
+    assertThat(past(1, "", second)).containsExactly("a lost", "b lost", "c=" + KEY_2 + "x");
+    assertThat(past(1, "", third)).hasSize(3).allMatch(line -> line.endsWith(KEY_2 + "z"));
+  }
+
+  @Test
+  void defragmentationErasesOnlyPlainSecrets() {
+    bootstrap(1);
+    put(leader(), "/app/config", "kept");
+    put(leader(), "/app/db-password", "plain");
+    put(leader(), "/app/object", "{\"kind\":\"Secret\",\"apiVersion\":\"v1\"}");
+    put(leader(), "/app/secrets/a", KEY_1 + "x");
+    long then = leader().revision();
+    delete("/app/");
+    compact();
+    assertThat(past(1, "", then)).noneMatch(line -> line.endsWith("lost"));
+    join(leader().maintenance().defragment());
+    kill(1);
+    start(1);
+    assertThat(past(1, "", then))
+        .containsExactly(
+            "/app/config=kept",
+            "/app/db-password lost",
+            "/app/object lost",
+            "/app/secrets/a=" + KEY_1 + "x");
+  }
+
+  @Test
+  void defragmentationErasesWhatWasEncryptedAnewDuringAGap() throws IOException {
+    bootstrap(1);
+    put(leader(), "a", KEY_1 + "x");
+    long then = leader().revision();
+    put(leader(), "a", KEY_1 + "y");
+    compact();
+    File before = files().getFirst();
+    byte[] unerased = Files.readAllBytes(before.toPath());
+    put(leader(), "a", KEY_2 + "z");
+    compact();
+    kill(1);
+    files().forEach(file -> assertThat(file.delete()).isTrue());
+    Files.write(before.toPath(), unerased);
+    start(1);
+    assertThat(past(1, "", then)).contains("a=" + KEY_1 + "x");
+    join(leader().maintenance().defragment());
+    assertThat(past(1, "", then)).contains("a lost");
   }
 }

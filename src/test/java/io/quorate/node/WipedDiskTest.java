@@ -242,7 +242,7 @@ class WipedDiskTest extends SimulatedCluster {
   }
 
   @Test
-  void wipedLearnerIsRecognizedAndReplacedWithoutTheFlag() {
+  void wipedLearnerCatchesUpUnderItsId() {
     bootstrap(1);
     Node leader = leader();
     put(leader, "a", "1");
@@ -252,19 +252,7 @@ class WipedDiskTest extends SimulatedCluster {
     assertThat(keys(start(2, leader.state().members(), true))).containsExactly("a=1");
     await(() -> join(leader.cluster().progressOf(2)) == 100);
     wipe(2);
-    // It has never published itself, so only the leader knows that it has started.
-    Node again = start(2, leader.state().members(), true);
-    assertThat(join(again.failed()))
-        .isInstanceOfSatisfying(
-            MemberGoneException.class,
-            gone ->
-                assertThat(gone.kind()).isEqualTo(MemberGoneException.Kind.BOOTSTRAPPED_LEARNER));
-    wipe(2);
-    await(() -> leader.cluster().connectedFor(2).isZero());
-    ClusterMembers after = peers().replace(urlsOf(1), learner);
-    ClusterMember fresh = after.byPeerUrls(learner.peerUrls()).orElseThrow();
-    assertThat(fresh.learner()).isTrue();
-    members.put(fresh.id(), fresh);
-    assertThat(keys(start(fresh.id(), after.members(), true))).containsExactly("a=1");
+    assertThat(keys(start(2, leader.state().members(), true))).containsExactly("a=1");
+    await(() -> join(leader.cluster().progressOf(2)) == 100);
   }
 }

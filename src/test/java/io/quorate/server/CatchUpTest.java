@@ -103,7 +103,7 @@ class CatchUpTest {
   }
 
   @Test
-  void answersOnlyHealthMetricsAndVersionAndSavesItsState() throws Exception {
+  void answersOnlyHealthMetricsAndVersion() throws Exception {
     try (TestMember member = survivor(false)) {
       List<CompletionStage<String>> calls =
           List.of(
@@ -122,7 +122,7 @@ class CatchUpTest {
       for (String page : List.of("/version", "/metrics", "/livez", "/health?serializable=true")) {
         assertThat(status(member, page)).as(page).isEqualTo(200);
       }
-      assertThat(save(member)).contains("Snapshot saved at");
+      assertThat(save(member)).contains("without a client certificate", "utl export");
       assertThat(calls)
           .allSatisfy(call -> assertThat(get(call)).contains(MemberState.NOT_CAUGHT_UP));
     }

@@ -39,7 +39,6 @@ class IneffectiveFlagsTest {
           Map.entry("discovery-keepalive-timeout", "1s"),
           Map.entry("corrupt-check-time", "4h"),
           Map.entry("compact-hash-check-time", "5m"),
-          Map.entry("feature-gates", "InitialCorruptCheck=true,LeaseCheckpoint=true"),
           Map.entry("v2-deprecation", "gone"));
 
   @TempDir Path dir;
@@ -81,8 +80,8 @@ class IneffectiveFlagsTest {
 
   @Test
   void theGateForDefragmentationOfEtcd38IsAccepted() {
-    assertThat(named(run(Map.of(), List.of("--feature-gates=NonBlockingDefrag=false"))))
-        .isEqualTo("\"feature-gates\"");
+    assertThat(run(Map.of(), List.of("--feature-gates=NonBlockingDefrag=false")))
+        .contains("starting a member");
   }
 
   @Test
@@ -106,7 +105,7 @@ class IneffectiveFlagsTest {
             + "feature-gates: AllBeta=true\n"
             + "v2-deprecation: not-yet\n");
     assertThat(named(run(Map.of(), List.of("--config-file=c.yaml"))))
-        .isEqualTo("\"max-snapshots\",\"feature-gates\"");
+        .isEqualTo("\"max-snapshots\"");
   }
 
   @ParameterizedTest

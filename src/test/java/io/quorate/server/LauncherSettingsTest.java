@@ -64,7 +64,7 @@ class LauncherSettingsTest extends LauncherTree {
   }
 
   @ParameterizedTest
-  @CsvSource({"512m, 6, 10", "2g, 1, 2", "64G, 0, 1"})
+  @CsvSource({"512m, 6, 10", "2g, 1, 2", "64G, 1, 1"})
   void aLargerMaximumDoesNotMakeG1GrowSooner(String heap, int ratio, int percent) throws Exception {
     makeJar();
     Map<String, String> env =

@@ -86,15 +86,16 @@ class ProcessTest {
   }
 
   @Test
-  void secondProcessOnTheSameDirectoryIsRefused() throws Exception {
+  void secondProcessOnTheSameDirectoryWaitsForTheFirst() throws Exception {
     Path log = dir.resolve("first.log");
     Process first = start(log);
     awaitLine(log, "ready to serve client requests");
     Path other = dir.resolve("second.log");
     Process second = start(other);
-    assertThat(second.waitFor(WaitLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
-    assertThat(second.exitValue()).isEqualTo(1);
-    assertThat(Files.readString(other)).contains("is in use by process " + first.pid());
+    awaitLine(other, "is in use by process " + first.pid());
+    assertThat(second.isAlive()).isTrue();
+    first.destroyForcibly();
+    awaitLine(other, "ready to serve client requests");
   }
 
   @Test

@@ -161,9 +161,9 @@ class WipedMemberStartTest {
   }
 
   @Test
-  void learnerIsReplacedWithoutTheFlag() throws Exception {
+  void learnerKeepsItsId() throws Exception {
     configure(false, "existing");
-    assertThat(join(published(true))).isEqualTo(REPLACEMENT);
+    assertThat(join(published(true))).isEqualTo(id);
   }
 
   @Test

@@ -63,6 +63,7 @@ public enum SimFault {
   MINORITY_TROUBLE,
   LARGE_ENTRY,
   NEW_MEMBER,
+  SLOW_READER,
   NO_SPACE_ALARM,
   // Only with the workload DISASTERS:
   FORCED_CLUSTER,

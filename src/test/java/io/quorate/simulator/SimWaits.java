@@ -98,6 +98,9 @@ final class SimWaits {
     if (random.chance(300)) {
       cluster.await("all members serve", 2 * MAINTENANCE_SECONDS, this::allServe);
       noSpace();
+    } else if (random.chance(400)) {
+      cluster.await("all members serve", 2 * MAINTENANCE_SECONDS, this::allServe);
+      new SimSlowReaders(cluster).run();
     }
   }
 

@@ -8,8 +8,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A tmpfs in a mount namespace of its own. */
+/** A tmpfs in a mount namespace of its own, or for root the file system {@code -Dtest.fs}. */
 public final class SmallVolume implements AutoCloseable {
+  private static final String TYPE = System.getProperty("test.fs", "tmpfs");
+  private static final boolean IS_IMAGE = !TYPE.equals("tmpfs");
+
   private final Path dir;
   private final Process namespace;
 
@@ -18,10 +21,22 @@ public final class SmallVolume implements AutoCloseable {
     Programs.require("unshare");
     Programs.require("nsenter");
     this.dir = Files.createDirectory(dir);
-    String mount =
-        "mount -t tmpfs -o size=%sm,mode=700 tmpfs \"$0\" && echo && exec cat".formatted(mib);
-    namespace = new ProcessBuilder("unshare", "-rm", "sh", "-c", mount, dir.toString()).start();
+    String script = mount(mib) + " && chmod 700 \"$0\" && echo && exec cat";
+    namespace =
+        new ProcessBuilder("unshare", IS_IMAGE ? "-m" : "-rm", "sh", "-c", script, dir.toString())
+            .start();
     assumeTrue(namespace.getInputStream().read() >= 0, "missing namespaces: unshare failed");
+  }
+
+  private static String mount(int mib) {
+    String image =
+        "truncate -s %dM \"$0.img\" && %s \"$0.img\" >&2 && mount -o loop \"$0.img\" \"$0\"";
+    return switch (TYPE) {
+      // Its journal takes 64 MiB, and it refuses less than 300.
+      case "xfs" -> image.formatted(Math.max(300, mib + 80), "mkfs.xfs -q");
+      case "btrfs" -> image.formatted(mib + 16, "mkfs.btrfs -q --mixed");
+      default -> "mount -t %s -o size=%dm none \"$0\"".formatted(TYPE, mib);
+    };
   }
 
   /** The volume as seen from outside its namespace. */
@@ -32,7 +47,12 @@ public final class SmallVolume implements AutoCloseable {
   /** Returns a command that runs {@code command} in the namespace. */
   public List<String> enter(List<String> command) {
     return Stream.concat(
-            Stream.of("nsenter", "-U", "-m", "--preserve-credentials", "-t", "" + namespace.pid()),
+            Stream.of(
+                "nsenter",
+                IS_IMAGE ? "-m" : "-Um",
+                "--preserve-credentials",
+                "-t",
+                "" + namespace.pid()),
             command.stream())
         .toList();
   }

@@ -90,6 +90,7 @@ import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.DeletionsResponse;
+import io.quorate.proto.own.EraseRequest;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.PastRequest;
@@ -220,6 +221,9 @@ public final class RpcMethods {
           "quoratepb.Inspect/Deletions", Idempotency.IDEMPOTENT, DeletionsResponse.parser());
   public static final RpcMethod<PurgeRequest, PurgeResponse> PURGE =
       RpcMethod.of("quoratepb.Inspect/Purge", Idempotency.IDEMPOTENT, PurgeResponse.parser());
+
+  public static final RpcMethod<EraseRequest, PurgeResponse> ERASE =
+      RpcMethod.of("quoratepb.Inspect/Erase", Idempotency.IDEMPOTENT, PurgeResponse.parser());
   public static final RpcMethod<RevisionAtRequest, RevisionAtResponse> REVISION_AT =
       RpcMethod.of(
           "quoratepb.Inspect/RevisionAt", Idempotency.IDEMPOTENT, RevisionAtResponse.parser());

@@ -45,6 +45,15 @@ public interface DiskView extends AutoCloseable {
     return row == null ? null : RowSize.of(row);
   }
 
+  /**
+   * At least the first {@code bytes} of the value of {@code revision}, or all of it; empty if there
+   * is no such row. Like {@link #previousOf}, it may not verify the checksum.
+   */
+  default Bytes valueStart(Revision revision, int bytes) {
+    RevisionRow row = at(revision);
+    return row == null ? Bytes.EMPTY : row.kv().value();
+  }
+
   /** The head of the row of {@code revision}; null if there is none. */
   default @Nullable RowHead headAt(Revision revision) {
     RevisionRow row = at(revision);

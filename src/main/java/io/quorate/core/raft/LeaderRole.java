@@ -425,6 +425,10 @@ final class LeaderRole extends RaftRole {
   }
 
   /** The progress of all members, in the order of their ids. */
+  void forget(long member) {
+    replicator.forget(member);
+  }
+
   List<Progress> progress() {
     return List.of(replicator.all());
   }

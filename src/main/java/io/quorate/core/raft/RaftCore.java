@@ -327,6 +327,20 @@ public final class RaftCore {
   }
 
   /**
+   * Lets the learner {@code member} start again with an empty log. No quorum has counted it, unless
+   * the log holds its promotion. Returns false then, and on any member but the leader.
+   */
+  public boolean readmitLearner(long member) {
+    if (role instanceof LeaderRole leading
+        && membership().learners().contains(member)
+        && !log().hasUnappliedConfChange(log().last())) {
+      leading.forget(member);
+      return true;
+    }
+    return false;
+  }
+
+  /**
    * Reports the end of a snapshot transfer; {@code arrived} if {@code member} received all of it.
    */
   public void reportSnapshot(long member, boolean arrived) {

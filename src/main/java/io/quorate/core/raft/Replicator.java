@@ -5,6 +5,7 @@ import io.quorate.base.Membership;
 import io.quorate.core.raft.progress.Progress;
 import io.quorate.core.raft.progress.ProgressState;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,11 @@ final class Replicator {
     }
     all = next.toArray(new Progress[0]);
     self = find(core.id());
+  }
+
+  /** Forgets what {@code id} has acknowledged, and probes it again. */
+  void forget(long id) {
+    Arrays.setAll(all, i -> all[i].id() == id ? newProgress(id, false) : all[i]);
   }
 
   private Progress newProgress(long id, boolean active) {

@@ -1,6 +1,7 @@
 package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Encryption;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -8,7 +9,9 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -16,9 +19,11 @@ import java.util.function.Predicate;
  * The versions that some compacted writes have retired, read before their rows are removed.
  *
  * @param entries in {@link Retired#ORDER}
+ * @param reencrypted the keys that were rewritten with another encryption, each with the last such
+ *     revision. What they held before must be erased, and has no value in {@code entries}
  * @param to the first write that was not read
  */
-public record Harvest(List<Retired> entries, Revision to) {
+public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypted, Revision to) {
   /** What an entry takes of the heap besides its key and value, and what reading a row costs. */
   public static final int ROW_BYTES = 200;
 
@@ -37,6 +42,7 @@ public record Harvest(List<Retired> entries, Revision to) {
       long bytesMax,
       Predicate<RevisionRow> isWanted) {
     List<Retired> entries = new ArrayList<>();
+    NavigableMap<Bytes, Long> reencrypted = new TreeMap<>();
     Revision to = from;
     Set<Bytes> deletedLater = new TreeSet<>();
     long lookedAhead = 0;
@@ -57,6 +63,11 @@ public record Harvest(List<Retired> entries, Revision to) {
           lookedAhead = row.main();
         }
         boolean isDeletedLater = !row.isTombstone() && deletedLater.contains(row.key());
+        boolean isReencrypted = retires && !row.isTombstone() && changesEncryption(disk, row);
+        if (isReencrypted) {
+          reencrypted.put(row.key(), row.main());
+          bytes += row.key().size();
+        }
         if (retires && (isDeletedLater || isWanted.test(row))) {
           RowHead superseded = disk.superseded(row);
           RevisionRow previous = superseded == null ? null : disk.at(superseded.row().revision());
@@ -65,8 +76,8 @@ public record Harvest(List<Retired> entries, Revision to) {
           }
           if (previous.kv().lease() == 0 && previous.main() < row.main()) {
             Retired entry = retired(previous.kv(), row.main(), row.isTombstone() || isDeletedLater);
-            entries.add(entry);
-            bytes += row.key().size() + (long) entry.valueBytes();
+            entries.add(isReencrypted ? entry.erased() : entry);
+            bytes += row.key().size() + (long) entries.getLast().valueBytes();
           }
         }
         bytes += ROW_BYTES;
@@ -74,7 +85,21 @@ public record Harvest(List<Retired> entries, Revision to) {
       }
     }
     entries.sort(Retired.ORDER);
-    return new Harvest(entries, to);
+    Harvest harvest = new Harvest(entries, reencrypted, to);
+    entries.replaceAll(entry -> harvest.erases(entry) ? entry.erased() : entry);
+    return harvest;
+  }
+
+  private static boolean changesEncryption(DiskView disk, RevisionRow row) {
+    int bytes = Encryption.PREFIX_BYTES_MAX;
+    return Encryption.of(disk.valueStart(row.revision(), bytes))
+        .filter(now -> now.differsFromThatOf(disk.valueStart(row.storedPrevious(), bytes)))
+        .isPresent();
+  }
+
+  /** Whether {@code entry} precedes a change of its key's encryption. */
+  public boolean erases(Retired entry) {
+    return entry.until() <= reencrypted.getOrDefault(entry.key(), 0L);
   }
 
   /** The keys that a revision has put, and deletes at or after its write {@code from}. */

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /**
  * What a key held from the revision {@code kv.modRevision()} up to, but not at, {@code until}. That
- * stays true whatever else is lost. A lost entry, which only 0.3.0 creates, stands for one or more
- * versions without their values.
+ * stays true whatever else is lost. A lost entry has no value, since that was erased. One of 0.3.0
+ * may stand for several versions.
  *
  * @param kv the pair without its value
  * @param valueBytes the size of the value, or {@link #LOST}
@@ -33,6 +33,11 @@ public record Retired(
   /** Whether the value was not kept. */
   public boolean isLost() {
     return valueBytes == LOST;
+  }
+
+  /** This version without its value. */
+  public Retired erased() {
+    return new Retired(kv, LOST, until, wasDeleted, () -> Bytes.EMPTY);
   }
 
   /** Stands for the versions of {@code kv}'s key from {@code revision} on that were not kept. */

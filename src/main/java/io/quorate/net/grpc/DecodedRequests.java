@@ -57,8 +57,10 @@ public final class DecodedRequests implements MethodTable.Interceptor {
     if (type == null) {
       return next;
     }
+    EtcdError hopeless =
+        type.getName().equals("TxnRequest") ? EtcdError.TOO_MANY_OPS : EtcdError.REQUEST_TOO_LARGE;
     return (context, array, offset, length, reply) -> {
-      reply.reserveForRequest(objectsBytes(type, array, offset, length));
+      reply.reserveForRequest(objectsBytes(type, array, offset, length), hopeless);
       next.call(context, array, offset, length, reply);
     };
   }
@@ -86,7 +88,7 @@ public final class DecodedRequests implements MethodTable.Interceptor {
     protected void received(byte[] message) {
       // The state of a stream covers a usual request.
       long bytes = objectsBytes(type, message, 0, message.length) - 2 * MESSAGE_BYTES;
-      largest.reserve(Math.max(0, bytes - largest.bytes()));
+      largest.reserve(Math.max(0, bytes - largest.bytes()), EtcdError.REQUEST_TOO_LARGE);
     }
 
     @Override
@@ -101,7 +103,8 @@ public final class DecodedRequests implements MethodTable.Interceptor {
   /**
    * The heap that a decoded message takes besides the content of its fields.
    *
-   * @throws EtcdException RESOURCE_EXHAUSTED if it has too many unknown fields
+   * @throws EtcdException RESOURCE_EXHAUSTED if it has too many unknown fields, and
+   *     INVALID_ARGUMENT if it is too deep
    */
   static long objectsBytes(Descriptor type, byte[] array, int offset, int length) {
     Scan scan = new Scan(CodedInputStream.newInstance(array, offset, length));
@@ -151,6 +154,11 @@ public final class DecodedRequests implements MethodTable.Interceptor {
 
     private void known(FieldDescriptor field, int tag, int depth) throws IOException {
       if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+        if (depth == DEPTH_MAX) {
+          throw new EtcdException(
+              EtcdError.Code.INVALID_ARGUMENT,
+              "etcdserver: the request is nested more than " + DEPTH_MAX + " messages deep");
+        }
         bytes += MESSAGE_BYTES;
         int outer = in.pushLimit(in.readRawVarint32());
         fields(field.getMessageType(), depth + 1);

@@ -31,8 +31,8 @@ public abstract class ForwardingReply implements UnaryReply {
   }
 
   @Override
-  public void reserveForRequest(long bytes) {
-    reply.reserveForRequest(bytes);
+  public void reserveForRequest(long bytes, EtcdError hopeless) {
+    reply.reserveForRequest(bytes, hopeless);
   }
 
   @Override

@@ -27,7 +27,7 @@ public interface UnaryReply {
    *
    * @throws EtcdException "too many requests" if there is no room for that
    */
-  default void reserveForRequest(long bytes) {}
+  default void reserveForRequest(long bytes, EtcdError hopeless) {}
 
   /** The handler keeps nothing of the request that it has not claimed itself. */
   default void releaseRequest() {}

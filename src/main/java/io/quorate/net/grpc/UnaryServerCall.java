@@ -91,10 +91,10 @@ final class UnaryServerCall extends PendingCalls.Entry
   }
 
   @Override
-  public void reserveForRequest(long bytes) {
+  public void reserveForRequest(long bytes, EtcdError hopeless) {
     HeapClaim claim = request;
     if (claim != null) {
-      claim.reserve(bytes);
+      claim.reserve(bytes, hopeless);
     }
   }
 

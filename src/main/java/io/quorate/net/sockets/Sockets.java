@@ -1,9 +1,12 @@
 package io.quorate.net.sockets;
 
+import com.typesafe.config.Config;
 import io.quorate.base.Url;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
@@ -30,6 +33,9 @@ import org.slf4j.Logger;
  */
 public final class Sockets {
   private static final Logger LOG = FieldLogger.of(Sockets.class);
+
+  /** The setting of an actor system with the IP address from which it dials; optional. */
+  public static final String LOCAL_ADDRESS = "quorate.local-address";
 
   /** A listening socket. */
   public static final class Listener {
@@ -175,6 +181,15 @@ public final class Sockets {
             () -> connect(system, address, timeout),
             false,
             closed -> {}));
+  }
+
+  /**
+   * Binds {@code socket}, which is about to dial, to the {@link #LOCAL_ADDRESS} of {@code config}.
+   */
+  public static void bindLocal(Socket socket, Config config) throws IOException {
+    if (config.hasPath(LOCAL_ADDRESS)) {
+      socket.bind(new InetSocketAddress(InetAddress.ofLiteral(config.getString(LOCAL_ADDRESS)), 0));
+    }
   }
 
   private static CompletableFuture<SocketChannel> connect(

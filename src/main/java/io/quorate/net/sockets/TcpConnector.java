@@ -134,6 +134,7 @@ final class TcpConnector {
     try {
       channel.configureBlocking(false);
       configure(channel);
+      Sockets.bindLocal(channel.socket(), system.settings().config());
       if (channel.connect(address)) {
         complete(channel);
         return;

@@ -6,7 +6,9 @@ import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.files.Permissions;
 import io.quorate.platform.files.ProcessLock;
+import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.LongWork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -17,10 +19,13 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -56,6 +61,9 @@ public final class DataDir implements AutoCloseable {
   static final String RESTORED = "restored";
   private static final String FORCE_NEW = "force-new";
   private static final int LOCK_LINES = 2;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final int POLLS_PER_LINE = 100;
+  private static final long START_BYTES_MIN = 2L << 20;
   private static final int LOCK_BYTES_MAX = 8 * 1024;
 
   /** The remedy for a directory that has lost a part. */
@@ -168,6 +176,27 @@ public final class DataDir implements AutoCloseable {
    */
   public void linkStore(Optional<Path> file) {
     etcdPaths.update(file);
+  }
+
+  /**
+   * Deletes what a takeover has set aside, which has every value that etcd had. Any thread.
+   *
+   * @throws UncheckedIOException if that fails
+   */
+  public void deleteEtcdFiles() {
+    try {
+      Path journal = member().resolve(JOURNAL);
+      Path besideLog = Files.exists(journal) ? journal.toRealPath() : journal;
+      for (Path sibling : List.of(journal, besideLog)) {
+        Path aside = sibling.resolveSibling(TakeoverDir.ASIDE);
+        if (Files.isDirectory(aside) && list(aside).stream().allMatch(TakeoverDir::isOfEtcd)) {
+          LOG.atInfo().addKeyValue("path", aside).log("deleting the files of etcd");
+          FileTrees.delete(aside);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot delete the files of etcd: " + FileErrors.reason(e), e);
+    }
   }
 
   /** Whether the next start continues the cluster alone. */
@@ -451,6 +480,50 @@ public final class DataDir implements AutoCloseable {
     } catch (IOException | DataDirException e) {
       lock.close();
       throw e;
+    }
+  }
+
+  /**
+   * Blocks while another process holds {@code root}, or while nothing at all can be written there.
+   *
+   * @return false if {@code isStopped} ends that
+   */
+  public static boolean awaitUsable(Path root, BooleanSupplier isStopped) {
+    Path path = root.resolve(DataDirLayout.MEMBER).resolve(LOCK);
+    try {
+      for (int polls = 0; ; polls++) {
+        boolean isFull =
+            Volume.of(root).freeBytes() < START_BYTES_MIN && Volume.copiesOnWrite(root);
+        if (!isFull && !isHeldElsewhere(path)) {
+          return true;
+        }
+        if (isStopped.getAsBoolean()) {
+          return false;
+        }
+        if (polls % POLLS_PER_LINE == 0 && isFull) {
+          LOG.atError()
+              .addKeyValue("data-dir", root)
+              .log("no space left on device; waiting for room");
+        } else if (polls % POLLS_PER_LINE == 0) {
+          LOG.atWarn()
+              .addKeyValue("reason", inUse(root, holder(path)).getMessage())
+              .log("waiting for the lock of the data directory");
+        }
+        LongWork.OF_PROCESS.await();
+        LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      }
+    } catch (IOException e) {
+      // Opening the directory reports it.
+      return true;
+    }
+  }
+
+  private static boolean isHeldElsewhere(Path lock) throws IOException {
+    if (!Files.exists(lock) || ProcessLock.isHeldHere(lock)) {
+      return false;
+    }
+    try (ProcessLock taken = ProcessLock.tryLock(lock).orElse(null)) {
+      return taken == null;
     }
   }
 

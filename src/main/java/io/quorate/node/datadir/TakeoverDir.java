@@ -23,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * member/takeover/   the converted store, which etcd ignores, and finally the identity
  * proxy              the fence, while files are moved: etcd refuses a directory with this name
- * member/etcd/       etcd's snap and wal, afterwards
+ * member/etcd/       etcd's snap and wal, until the first defragmentation
  * </pre>
  *
  * Creating the fence is the commit point. Before it, the directory is etcd's. After it, each start
  * repeats the remaining steps. Once the fence is gone, etcd fails on Quorate's {@code snap/db}.
  */
 public final class TakeoverDir implements AutoCloseable {
-  private static final String ASIDE = "etcd";
+  static final String ASIDE = "etcd";
   private static final List<String> OF_ETCD = List.of("snap", "wal");
+  private static final String WAL_FILE = ".*\\.(wal|tmp)";
   private static final String FENCE_TEXT =
       "Quorate is taking over this directory. Start it again to finish.\n";
 
@@ -157,7 +158,7 @@ public final class TakeoverDir implements AutoCloseable {
       if (separateWal.isPresent()) {
         Path dir = separateWal.get();
         move(
-            DataDir.list(dir).stream().filter(name -> name.matches(".*\\.(wal|tmp)")).toList(),
+            DataDir.list(dir).stream().filter(name -> name.matches(WAL_FILE)).toList(),
             dir,
             dir.resolve(ASIDE));
       }
@@ -169,6 +170,11 @@ public final class TakeoverDir implements AutoCloseable {
     return Stream.concat(Stream.of(member), separateWal.stream())
         .map(dir -> dir.resolve(ASIDE))
         .toList();
+  }
+
+  /** Whether a takeover sets aside an entry called {@code name}. */
+  static boolean isOfEtcd(String name) {
+    return OF_ETCD.contains(name) || name.matches(WAL_FILE);
   }
 
   /** Moves those of {@code names} that still exist, each durably before the next. */

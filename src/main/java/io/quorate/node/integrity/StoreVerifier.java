@@ -205,6 +205,8 @@ public final class StoreVerifier {
     command.addAll(List.of("-XX:+SuppressFatalErrorMessage", "-XX:-CreateCoredumpOnCrash"));
     command.add("--add-opens=java.base/java.nio=ALL-UNNAMED");
     command.add("--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.addAll(NativeLibraries.jvmOptions());
     command.addAll(Isolation.javaArguments(StoreVerifier.class.getName()));
     command.addAll(

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * wiped. Then it could vote twice in a term, or lose entries that it has acknowledged. So it
  * neither votes nor acknowledges until a quorum, itself included, has an empty log, or the cluster
  * says that this member never started. If it did start, it never starts again under its id, except
- * by {@link #readmit}. Any thread.
+ * by {@link #readmit}, or as a learner, whom no quorum has counted. Any thread.
  *
  * <p>The check asks all other members at once, in rounds. A quorum of empty logs is enough only if
  * each other member has an empty log in this round or is unreachable. The check waits for every
@@ -66,7 +66,7 @@ public final class WipedDiskCheck {
     UNKNOWN(0),
     /** Its log holds only the bootstrap entry, and it knows no leader. */
     EMPTY(1),
-    /** The cluster has started, but the asking member never has. */
+    /** The cluster has started, but the asking member never has, or only as a learner. */
     NEVER_STARTED(2),
     /** The asking member has started before, or was removed. */
     ALREADY_BOOTSTRAPPED(3),
@@ -178,7 +178,11 @@ public final class WipedDiskCheck {
 
   /** According to the member list that this member was started with. */
   private boolean isLearner() {
-    return state.members().stream().anyMatch(m -> m.id() == state.memberId() && m.learner());
+    return isLearner(state.memberId());
+  }
+
+  private boolean isLearner(long id) {
+    return state.members().stream().anyMatch(m -> m.id() == id && m.learner());
   }
 
   private static void completeIfLast(CompletableFuture<PeerAnswer> decision, PeerAnswer answer) {
@@ -238,7 +242,7 @@ public final class WipedDiskCheck {
     if (state.status().condition() == RaftStatus.Condition.EMPTY && !state.hasLeader()) {
       return CompletableFuture.completedFuture(encoded(Verdict.EMPTY));
     }
-    if (verdict(id) == Verdict.ALREADY_BOOTSTRAPPED) {
+    if (verdict(id) == Verdict.ALREADY_BOOTSTRAPPED && !isLearner(id)) {
       // This never changes. So it needs no ReadIndex, which might lack a quorum without that
       // member.
       return CompletableFuture.completedFuture(encoded(Verdict.ALREADY_BOOTSTRAPPED));
@@ -282,8 +286,19 @@ public final class WipedDiskCheck {
   /** A member acknowledges entries before it publishes itself, which only the leader knows. */
   private CompletionStage<Bytes> confirmedAnswer(long id) {
     Verdict published = verdict(id);
-    if (published == Verdict.NEVER_STARTED && !state.isLeader()) {
+    boolean isLearner = isLearner(id);
+    if ((isLearner || published == Verdict.NEVER_STARTED) && !state.isLeader()) {
       return cluster.askLeader(PeerRequest.WIPED_DISK_CHECK, Bytes.ofLong(id));
+    }
+    if (isLearner) {
+      return requests
+          .ask(core -> core.readmitLearner(id), false)
+          .thenApply(isReadmitted -> {
+            if (!isReadmitted) {
+              throw EtcdError.LEADER_CHANGED.exception();
+            }
+            return encoded(Verdict.NEVER_STARTED);
+          });
     }
     return requests
         .ask(core -> core.progress().stream().anyMatch(p -> p.id() == id && p.match() > 0), false)

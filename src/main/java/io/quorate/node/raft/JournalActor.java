@@ -277,9 +277,9 @@ public final class JournalActor extends AbstractPersistentActor {
     log.saveSyncedOffset();
     log.keepReadableAfter(persistenceId(), request.discarded());
     long sequenceNr = log.deletableTo(persistenceId(), request.obsolete());
-    if (sequenceNr > deletedTo) {
-      deletedTo = sequenceNr;
-      deleteMessages(sequenceNr);
+    if (sequenceNr > deletedTo || log.isEnding()) {
+      deletedTo = Math.max(deletedTo, sequenceNr);
+      deleteMessages(deletedTo);
     }
   }
 

@@ -118,6 +118,16 @@ final class LogRetention {
     return discarded > before;
   }
 
+  /** Gives up the entries to {@code index}, which a checkpoint has, unless a member lacks them. */
+  void discard(long index, Collection<Progress> members) {
+    if (members.stream().allMatch(member -> lastHeldBy(member) >= index)) {
+      recent.removeIf(mark -> mark.index() <= index);
+      held.removeIf(mark -> mark.index() <= index);
+      obsolete = Math.max(obsolete, index);
+      discarded = Math.max(discarded, index);
+    }
+  }
+
   /** The last index that a restart of this member does not need; 0 for none. */
   long obsolete() {
     return obsolete;

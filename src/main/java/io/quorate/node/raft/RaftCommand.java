@@ -49,7 +49,7 @@ public sealed interface RaftCommand {
   /**
    * Asks the Raft core.
    *
-   * @param question reads the core, and changes nothing
+   * @param question reads the core, or changes it without anything to send or to write
    * @param unknown the answer before the log is recovered
    */
   record Ask<T>(Function<RaftCore, T> question, T unknown, CompletableFuture<T> answer)
@@ -89,4 +89,11 @@ public sealed interface RaftCommand {
 
   /** A synced checkpoint contains everything up to {@code index}. */
   record Checkpointed(long index) implements RaftCommand {}
+
+  /**
+   * Discards the entries up to {@code index}, which a synced checkpoint contains.
+   *
+   * @param isForced whether a leader does so even if a follower lacks them
+   */
+  record Discard(long index, boolean isForced) implements RaftCommand {}
 }

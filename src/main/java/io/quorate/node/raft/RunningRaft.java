@@ -100,6 +100,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
         .onMessage(RaftCommand.Transfer.class, this::onTransfer)
         .onMessage(RaftCommand.Offered.class, this::onOffered)
         .onMessage(RaftCommand.Checkpointed.class, this::onCheckpointed)
+        .onMessage(RaftCommand.Discard.class, this::onDiscard)
         .onMessage(RaftCommand.SnapshotArrived.class, this::onSnapshotArrived)
         .onMessage(RaftCommand.Installed.class, this::onInstalled)
         .onMessage(RaftCommand.SnapshotSent.class, this::onSnapshotSent)
@@ -282,6 +283,14 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
       compactLog();
       raft.releaseEntries();
       dependencies.tail().set(raft.heapBytes());
+    }
+    return this;
+  }
+
+  private Behavior<RaftCommand> onDiscard(RaftCommand.Discard message) {
+    if (!snapshots.isInstalling() && message.index() <= applied) {
+      actor.retention.discard(message.index(), message.isForced() ? List.of() : raft.progress());
+      compactLog();
     }
     return this;
   }

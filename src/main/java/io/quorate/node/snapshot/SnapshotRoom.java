@@ -69,14 +69,6 @@ public final class SnapshotRoom {
     }
   }
 
-  /**
-   * By how much the store's file may grow while a snapshot of it is sent. Since this is a part of
-   * what is left, no number of attempts reaches the reserve.
-   */
-  long growthBytesMax() {
-    return Math.max(0, space.storeVolume().spareBytes() / 2);
-  }
-
   /** A transfer is complete. */
   synchronized void completed() {
     pauseNanos = 0;

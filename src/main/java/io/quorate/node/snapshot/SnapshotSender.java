@@ -8,12 +8,16 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.ProgressMeter;
 import io.quorate.node.raft.RaftCommand;
 import io.quorate.node.raft.RaftStatus;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.threads.Failures;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +44,9 @@ public final class SnapshotSender {
   /** The pause before a failed snapshot is sent again. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** That pause doubles up to this while the transfers to a member use up the readers' budget. */
+  private static final Duration RETRY_MAX = Duration.ofSeconds(30);
+
   /** A transfer that stands still for so long is given up, since its view makes the file grow. */
   private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
@@ -53,6 +60,7 @@ public final class SnapshotSender {
   private final BiFunction<Long, Bytes, CompletionStage<Bytes>> askPartial;
   private final Set<Long> sending = ConcurrentHashMap.newKeySet();
   private final Set<Outgoing> transfers = ConcurrentHashMap.newKeySet();
+  private final Map<Long, Duration> backoffs = new ConcurrentHashMap<>();
   private volatile boolean isStopped;
 
   /**
@@ -105,7 +113,7 @@ public final class SnapshotSender {
    */
   private void ended(long to, boolean arrived) {
     threads.schedule(
-        arrived ? Duration.ZERO : RETRY,
+        arrived ? Duration.ZERO : backoffs.getOrDefault(to, RETRY),
         () -> {
           sending.remove(to);
           raft.tell(new RaftCommand.SnapshotSent(to, arrived));
@@ -124,7 +132,7 @@ public final class SnapshotSender {
     private final SnapshotReader reader;
     private final BulkWorkThrottle throttle =
         BulkWorkThrottle.ofProcessor(store.requests(), threads);
-    private final long fileBytesMax = store.disk().fileBytes() + store.room().growthBytesMax();
+    private final ReaderBudget.Claim claim;
     private final ProgressMeter meter;
     private long steppedNanos = threads.clock().nanoTime();
     private @Nullable String abortReason;
@@ -135,6 +143,7 @@ public final class SnapshotSender {
               request.from(), request.to(), request.term(), reader.snapshotMeta());
       this.reader = reader;
       this.meter = new ProgressMeter("bytes", 0, reader.totalBytes(), steppedNanos);
+      this.claim = store.budget().open(() -> abort(ReaderBudget.USED));
     }
 
     CompletionStage<Bytes> run() {
@@ -189,8 +198,6 @@ public final class SnapshotSender {
         abort("this member does not lead term " + term + " any more");
       } else if (now - steppedNanos > STALL_MAX.toNanos()) {
         abort("the member has accepted no data for " + STALL_MAX.toSeconds() + "s");
-      } else if (store.disk().fileBytes() > fileBytesMax) {
-        abort("the writes during the transfer have taken half of the free disk space");
       } else if (meter.isDue(now)) {
         meter
             .progress(line(), reader.bytesRead(), reader.totalBytes(), now)
@@ -200,13 +207,22 @@ public final class SnapshotSender {
     }
 
     private synchronized void abort(String reason) {
-      abortReason = reason;
-      reader.close();
+      if (reader.hasNext()) {
+        abortReason = reason;
+        reader.close();
+      }
     }
 
     private synchronized void end(boolean arrived) {
       abort("the transfer has ended");
       transfers.remove(this);
+      claim.close();
+      if (claim.isRevoked() && !arrived) {
+        Duration doubled = backoffs.getOrDefault(message.to(), RETRY).multipliedBy(2);
+        backoffs.put(message.to(), Collections.min(List.of(doubled, RETRY_MAX)));
+      } else {
+        backoffs.remove(message.to());
+      }
       if (arrived) {
         meter
             .summary(line(), reader.bytesRead(), threads.clock().nanoTime())

@@ -80,6 +80,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    * What the actor works with.
    *
    * @param hold the reads that delay compaction
+   * @param readers the reads that keep pages from being reused
    * @param hashes keeps the hash of each compaction
    * @param onWritten is told the applied index of each checkpoint
    * @param onRemoved is told of each step of a compaction
@@ -89,6 +90,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    */
   public record Dependencies(
       CompactionHold hold,
+      ReaderBudget readers,
       Archive archive,
       HashCache hashes,
       CompactionPacer pacer,
@@ -252,6 +254,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         dependencies.pacer().overtaken();
       }
     }
+    dependencies.readers().beforeWrite(() -> store.pageBytesFor(write.memtable()));
     long diskBytes = space.whenRoom(() -> store.writeCheckpoint(write.memtable(), next));
     dependencies.archive().compacted(next.compacted());
     dependencies.onMemtableWritten().accept(diskBytes);
@@ -307,6 +310,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     }
     long begin = clock.nanoTime();
     int rowsMax = isPaced ? Math.min(PACED_ROWS_MAX, pace.rowsMax()) : pace.rowsMax();
+    dependencies.readers().beforeWrite(() -> 0);
     LmdbStore.CompactionStep step =
         space.whenRoom(() -> store.compact(running.at(), settled, rowsMax));
     // First, so that a client that has waited for the compaction finds all of it in the metrics.

@@ -42,6 +42,7 @@ public final class StoreReader {
   }
 
   private final LmdbStore disk;
+  private final ReaderBudget budget;
   private final Clock clock;
   private final Consumer<CorruptStoreException> onCorruption;
   private volatile MemtableView recent;
@@ -56,9 +57,11 @@ public final class StoreReader {
   public StoreReader(
       Clock clock,
       LmdbStore disk,
+      ReaderBudget budget,
       MemtableView recent,
       Consumer<CorruptStoreException> onCorruption) {
     this.disk = disk;
+    this.budget = budget;
     this.clock = clock;
     this.onCorruption = onCorruption;
     this.recent = recent;
@@ -129,12 +132,15 @@ public final class StoreReader {
    * Like {@link #read}, for a read that may take long. A view keeps its memtables in the heap, so a
    * few such reads beside writes would exhaust it. If these memtables are replaced meanwhile, the
    * read ends with an exception, and runs once more on the last checkpoint, which contains them.
+   * That run draws on the {@link ReaderBudget}.
    */
   public <T> T readRestartable(Function<StoreView, @Nullable T> read) {
     try {
       return read((memory, view) -> new StoreView(memory, view, monitor(memory.epoch())), read);
     } catch (OutlivedException outlived) {
-      return read((memory, view) -> checkpointIn(view), read);
+      try (ReaderBudget.Claim claim = budget.open(() -> {})) {
+        return read((memory, view) -> checkpointIn(view, claim::check), read);
+      }
     }
   }
 
@@ -146,9 +152,10 @@ public final class StoreReader {
     };
   }
 
-  private static StoreView checkpointIn(DiskView view) {
+  private static StoreView checkpointIn(DiskView view, Runnable monitor) {
     StoreMeta meta = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint").meta();
-    return new StoreView(new KvStore(meta.revision(), meta.compacted(), 0).memtables(), view);
+    return new StoreView(
+        new KvStore(meta.revision(), meta.compacted(), 0).memtables(), view, monitor);
   }
 
   private <T> T read(

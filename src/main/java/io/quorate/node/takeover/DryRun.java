@@ -127,7 +127,7 @@ public final class DryRun {
     } else {
       try {
         TlsContext tls = settings.peers().open().tls();
-        List<String> found = RunningEtcd.check(state, etcdBytes, tls);
+        List<String> found = RunningEtcd.check(state, etcdBytes, tls, settings.overrides());
         obstacles.addAll(found);
         if (found.isEmpty()) {
           facts.add("All members respond, and their hashes are equal.");

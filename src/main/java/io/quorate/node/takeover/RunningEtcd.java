@@ -1,7 +1,9 @@
 package io.quorate.node.takeover;
 
+import com.typesafe.config.Config;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.peer.PeerUrl;
+import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.etcdformat.EtcdJson;
 import io.quorate.node.etcdformat.EtcdState;
@@ -41,13 +43,15 @@ final class RunningEtcd {
   private record Hash(long revision, long compacted, long value) {}
 
   private final TlsContext tls;
+  private final Config settings;
   private final Duration hashWithin;
   private final List<String> obstacles = new ArrayList<>();
 
   /** The errors of the members that do not respond. */
   private final List<String> silent = new ArrayList<>();
 
-  private RunningEtcd(TlsContext tls, long storeBytes) {
+  private RunningEtcd(TlsContext tls, Config settings, long storeBytes) {
+    this.settings = settings;
     this.hashWithin = LongWork.STUCK_AFTER.plusSeconds(storeBytes / HASH_BYTES_MIN);
     this.tls = tls;
   }
@@ -59,8 +63,8 @@ final class RunningEtcd {
   }
 
   /** The obstacles, each in one line with its remedy. */
-  static List<String> check(EtcdState state, long storeBytes, TlsContext tls) {
-    RunningEtcd cluster = new RunningEtcd(tls, storeBytes);
+  static List<String> check(EtcdState state, long storeBytes, TlsContext tls, Config settings) {
+    RunningEtcd cluster = new RunningEtcd(tls, settings, storeBytes);
     cluster.compareHashes(
         state.members().stream().filter(member -> cluster.agrees(member, state)).toList(),
         state.revision());
@@ -172,6 +176,7 @@ final class RunningEtcd {
   /** The JDK's HTTP client rejects host names with an underscore, which peer URLs may have. */
   private JsonNode get(PeerUrl url, String path, String body, Duration within) throws IOException {
     try (Socket plain = new Socket()) {
+      Sockets.bindLocal(plain, settings);
       plain.connect(new InetSocketAddress(url.host(), url.port()), (int) ANSWER_WITHIN.toMillis());
       plain.setSoTimeout((int) within.toMillis());
       Socket socket =

@@ -1,7 +1,9 @@
 package io.quorate.node.undo;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Harvest;
@@ -106,6 +108,11 @@ final class Archiver {
     if (harvest.to().equals(from)) {
       skipTo(current.last());
       return current.last();
+    }
+    if (!harvest.reencrypted().isEmpty()) {
+      // First, so that a restart in between repeats it.
+      Bytes end = KeyRange.single(harvest.reencrypted().lastKey()).to();
+      directory.erase(new KeyRange(harvest.reencrypted().firstKey(), end), harvest::erases);
     }
     directory.append(
         span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix()),

@@ -4,6 +4,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.statemachine.StoreMeta;
@@ -43,6 +44,9 @@ import org.slf4j.Logger;
  */
 public final class UndoHistory implements Checkpointer.Archive {
   private static final Logger LOG = FieldLogger.of(UndoHistory.class);
+
+  /** Its name in the directory of the store. */
+  static final String DIRECTORY = "undo";
 
   /** How long a compaction or a read waits at most, and how long without any progress. */
   private static final Duration WAIT_MAX = Duration.ofMinutes(1);
@@ -106,7 +110,8 @@ public final class UndoHistory implements Checkpointer.Archive {
     this.writer = threads.system().dispatchers().lookup(Dispatchers.undoWriter());
     this.readers = threads.system().dispatchers().lookup(Dispatchers.undoReaders());
     this.directory =
-        new UndoDirectory(node.storeDir().resolve("undo"), node.cluster().id(), this::progressed);
+        new UndoDirectory(
+            node.storeDir().resolve(DIRECTORY), node.cluster().id(), this::progressed);
     this.archiver = new Archiver(settings, store, directory, space, times, this::progressed);
     space.yieldFirst(directory);
   }
@@ -259,16 +264,30 @@ public final class UndoHistory implements Checkpointer.Archive {
         () -> directory.read(files -> read.apply(new UndoView(files, at, settings.excluded()))));
   }
 
-  /** Deletes what compactions up to revision {@code at} have retired; returns its size. */
+  /** Deletes what compactions up to revision {@code at} have retired; returns the bytes freed. */
   public CompletionStage<Long> purge(long at) {
+    return remove(at, () -> archiver.purge(at, unixSeconds.getAsLong()));
+  }
+
+  /** The same, but only for the values of {@code keys}. */
+  public CompletionStage<Long> erase(long at, KeyRange keys) {
+    return remove(at, () -> directory.erase(keys, entry -> true));
+  }
+
+  /** The same for the values of {@link SecretErasure}. */
+  public CompletionStage<Long> eraseSecrets(long at) {
+    return remove(at, () -> SecretErasure.run(directory, store, at));
+  }
+
+  private CompletionStage<Long> remove(long at, Work removal) {
     return whenSettled(
         at,
         writer,
         () -> {
           long bytes = directory.bytes();
           try {
-            archiver.purge(at, unixSeconds.getAsLong());
-            return bytes;
+            removal.run();
+            return Math.max(0, bytes - directory.bytes());
           } catch (IOException e) {
             throw new EtcdException(
                 EtcdError.Code.INTERNAL, "cannot purge the undo history: " + FileErrors.reason(e));
@@ -297,13 +316,13 @@ public final class UndoHistory implements Checkpointer.Archive {
     }
   }
 
-  /** Writes the metrics; with {@code hidesNames}, they show no part of a key. */
-  public void writeTo(MetricsText page, boolean hidesNames) {
+  /** Writes the metrics. */
+  public void writeTo(MetricsText page) {
     UndoView view;
     synchronized (this) {
       view = outline(reached);
     }
-    new UndoMetrics(view, unixSeconds.getAsLong(), hidesNames).writeTo(page);
+    new UndoMetrics(view, unixSeconds.getAsLong()).writeTo(page);
     page.gauge(
             "quorate_undo_retention_seconds",
             "How long compacted revisions are kept; 0 if they are not.",

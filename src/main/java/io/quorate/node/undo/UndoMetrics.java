@@ -11,13 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The metrics of a history's coverage. Anybody may read them, so a label has only the first
- * directories of a key.
+ * The metrics of a history's coverage. Anybody may read them, so a label is only a short hash of
+ * the first directories of a key.
  *
  * @param now in seconds since 1970
- * @param hidesNames whether a label is only a short hash of those directories
  */
-record UndoMetrics(UndoView view, long now, boolean hidesNames) {
+record UndoMetrics(UndoView view, long now) {
   private static final int LABELS_MAX = 32;
   private static final int LEVELS_MAX = 2;
 
@@ -53,13 +52,13 @@ record UndoMetrics(UndoView view, long now, boolean hidesNames) {
     return seconds == RevisionTimes.UNKNOWN ? 0 : Math.max(1, now - seconds);
   }
 
-  private String label(Bytes prefix) {
+  private static String label(Bytes prefix) {
     int end = 0;
     for (int level = 0; level < LEVELS_MAX; level++) {
       int next = Evictions.levelEnd(prefix, Math.max(1, end));
       end = next > prefix.size() ? end : next;
     }
     String name = prefix.slice(0, end) + "*";
-    return hidesNames ? "#%03x".formatted(name.hashCode() & 0xfff) : name;
+    return "#%03x".formatted(name.hashCode() & 0xfff);
   }
 }

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
@@ -51,6 +52,7 @@ public final class DiskSpace {
   private final Clock clock;
   private final AtomicInteger waitingWrites = new AtomicInteger();
   private volatile Optional<Expendable> expendable = Optional.empty();
+  private volatile LongSupplier freePageBytes = () -> 0;
   private volatile boolean stopped;
   private volatile Volume tightest = Volume.UNKNOWN;
   private volatile boolean isShort;
@@ -84,12 +86,17 @@ public final class DiskSpace {
    * @param unwrittenBytes what the store holds only in memory; it counts as used
    */
   public void measure(long unwrittenBytes) {
-    Volume ofStore = makeRoom(unwrittenBytes).minus(unwrittenBytes);
+    long reusable = freePageBytes.getAsLong();
+    long growth = Math.max(0, unwrittenBytes - reusable);
+    Volume ofStore = makeRoom(growth).minus(growth);
     Volume ofLog = volumes.apply(journal);
     Volume least = ofLog.spareBytes() < ofStore.spareBytes() ? ofLog : ofStore;
     // A copy ends at half of the reserve, so something else has taken the third quarter.
     boolean isLent = isBefore(lentUntilNanos) && least.freeBytes() >= least.reserveBytes() / 4;
-    boolean isShortNow = least.spareBytes() < 0 && (isShort || !isLent);
+    // Half of the reserve is for checkpoints, which free pages hold as well.
+    boolean hasStore = least.totalBytes() == ofStore.totalBytes();
+    long held = hasStore ? Math.clamp(reusable - unwrittenBytes, 0, least.reserveBytes() / 2) : 0;
+    boolean isShortNow = least.spareBytes() < -held && (isShort || !isLent);
     if (isShortNow && !isShort) {
       LOG.atWarn()
           .addKeyValue("free-bytes", least.freeBytes())
@@ -100,6 +107,26 @@ public final class DiskSpace {
     }
     tightest = least;
     isShort = isShortNow;
+  }
+
+  /** Names the source of the free bytes within the store's file. */
+  public void countFreePages(LongSupplier bytes) {
+    freePageBytes = bytes;
+  }
+
+  /**
+   * How many free bytes readers may cause within the store's file. That leaves a second reserve to
+   * the log and the expendable files, and room for a copy of {@code copyBytes} if one fits at all.
+   * The result does not depend on how much the readers have taken. Blocks.
+   */
+  public long freePageBytesMax(long copyBytes) {
+    Volume now = storeVolume();
+    long reserve = now.reserveBytes();
+    long unused = Math.min(now.freeBytes(), Long.MAX_VALUE / 2) + freePageBytes.getAsLong();
+    long room = unused - 2 * reserve;
+    boolean copyFits = copyBytes + reserve / 2 <= unused;
+    // Even a member that is short must be able to save a backup under light writes.
+    return Math.max(copyFits ? room - copyBytes : room / 2, Math.min(reserve, unused) / 4);
   }
 
   /** Names the files that are deleted before the reserve is touched. */

@@ -98,7 +98,7 @@ public final class FileSpace {
     THREAD.execute(() -> truncate(deleted));
   }
 
-  private static void truncate(FileChannel deleted) {
+  static void truncate(FileChannel deleted) {
     try (deleted) {
       for (long bytes = deleted.size(); bytes > PART_BYTES; bytes -= PART_BYTES) {
         long begin = System.nanoTime();

@@ -33,13 +33,14 @@ public final class UncachedFile implements AutoCloseable {
   /** Opens {@code path}, which is not empty. */
   public static UncachedFile open(Path path) throws IOException {
     // On Windows, the JDK never closes the second handle that it opens for direct I/O.
-    long alignmentBytes =
-        OperatingSystem.LINUX.isCurrent() ? Files.getFileStore(path).getBlockSize() : 0;
-    if (alignmentBytes <= BLOCK_BYTES && Long.bitCount(alignmentBytes) == 1) {
+    if (OperatingSystem.LINUX.isCurrent()) {
       try {
-        return openDirect(path, (int) alignmentBytes);
+        long alignmentBytes = Files.getFileStore(path).getBlockSize();
+        if (alignmentBytes <= BLOCK_BYTES && Long.bitCount(alignmentBytes) == 1) {
+          return openDirect(path, (int) alignmentBytes);
+        }
       } catch (IOException | ReflectiveOperationException | UnsupportedOperationException e) {
-        // The file system keeps files in memory, for instance.
+        // The file system keeps files in memory, or a chroot does not list its mount.
       }
     }
     return new UncachedFile(FileChannel.open(path, StandardOpenOption.READ), 1);
@@ -67,10 +68,10 @@ public final class UncachedFile implements AutoCloseable {
    * file. The next call overwrites the result.
    */
   public ByteBuffer read(long at) throws IOException {
-    // Before the read, since the file may grow at any time.
+    // Before the read, since the file may grow at any time. It may also lose an unused end.
     long expected = Math.min(BLOCK_BYTES, channel.size() - at);
     int read = channel.read(block.clear(), at);
-    if (Math.max(0, read) < expected) {
+    if (Math.max(0, read) < Math.min(expected, channel.size() - at)) {
       throw new EOFException("the file ends at " + (at + Math.max(0, read)));
     }
     return block.flip();

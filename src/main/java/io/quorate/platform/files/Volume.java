@@ -5,6 +5,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * The size and the free space of a file system at one moment.
@@ -38,18 +39,25 @@ public record Volume(long totalBytes, long freeBytes) {
    */
   public static Path memoryOrTemporary(long freeBytes) {
     Path memory = Path.of("/dev/shm");
+    boolean fits =
+        typeOf(memory).equals("tmpfs")
+            && Files.isWritable(memory)
+            && memory.toFile().getUsableSpace() >= freeBytes;
+    return fits ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** The type of the file system of {@code path} on Linux, such as {@code xfs}; else empty. */
+  public static String typeOf(Path path) {
     try {
-      if (OperatingSystem.LINUX.isCurrent()
-          && Files.isDirectory(memory)
-          && Files.isWritable(memory)
-          && Files.getFileStore(memory).type().equals("tmpfs")
-          && memory.toFile().getUsableSpace() >= freeBytes) {
-        return memory;
-      }
-    } catch (IOException e) {
-      // Its mount is not listed.
+      return OperatingSystem.LINUX.isCurrent() ? Files.getFileStore(path).type() : "";
+    } catch (IOException notListed) {
+      return "";
     }
-    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** Whether even a write within a file at {@code path} needs a free block. */
+  public static boolean copiesOnWrite(Path path) {
+    return Set.of("btrfs", "zfs", "bcachefs").contains(typeOf(path));
   }
 
   /** This volume once {@code bytes} more are written. */

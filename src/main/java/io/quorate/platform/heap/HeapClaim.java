@@ -51,6 +51,15 @@ public final class HeapClaim implements AutoCloseable {
     }
   }
 
+  /** The same for a request, which fails with {@code hopeless} if it can never have room. */
+  public synchronized void reserve(long more, EtcdError hopeless) {
+    try {
+      reserve(more);
+    } catch (EtcdException refusal) {
+      throw closed || bytes() + more <= messageBytesMax() ? refusal : hopeless.exception();
+    }
+  }
+
   /** Like {@link #tryAdd}, for an owner that refuses its client if there is no room. */
   public boolean tryReserve(long more) {
     boolean added = tryAdd(more);

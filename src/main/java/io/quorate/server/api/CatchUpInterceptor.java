@@ -17,11 +17,13 @@ import io.quorate.node.request.ReadConfirmed;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.server.api.common.Authenticator;
+import io.quorate.server.login.CertificateLogin;
 import io.quorate.server.rpc.Rpc;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The member has not caught up since it started. It may have no users yet, or those of long
  *       ago. Only the health service answers. A lone survivor, which cannot catch up, also shows
- *       its status and saves its snapshot, to the clients that its own users allow.
+ *       its status and saves its snapshot, to the clients that its own users allow. If it knows no
+ *       authentication, it may have missed its start, so the snapshot needs a client certificate.
  *   <li>The token is from a login that this member has not applied yet. A client often sends its
  *       first calls to another member than its login.
  * </ul>
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 final class CatchUpInterceptor implements MethodTable.Interceptor {
   /** The heap memory of a waiting message besides its bytes, rounded up. */
   private static final int MESSAGE_BYTES = 32;
+
+  private static final String OFFLINE_REMEDY =
+      "; without a client certificate, stop the member and run \"quorate utl export\"";
 
   private final Authenticator authenticator;
   private final RaftRequests requests;
@@ -53,15 +59,21 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
   private boolean mustWait(Rpc rpc, RequestContext context) {
     return state.hasCaughtUp()
         ? authenticator.isAhead(context, state.summary().appliedIndex())
-        : !isServedEarly(rpc);
+        : !isServedEarly(rpc, context);
+  }
+
+  private boolean isServedEarly(Rpc rpc, RequestContext context) {
+    return rpc.servedBy == Rpc.ServedBy.SURVIVOR
+        ? state.isLoneSurvivor() && (rpc != Rpc.SNAPSHOT || maySave(context))
+        : rpc.isServedInAnyState();
   }
 
   /** A member that has applied nothing saves no snapshot, which could be taken for a backup. */
-  private boolean isServedEarly(Rpc rpc) {
-    boolean hasState = state.summary().appliedIndex() > 0 && !state.isBlank();
-    return rpc.servedBy == Rpc.ServedBy.SURVIVOR
-        ? state.isLoneSurvivor() && (hasState || rpc != Rpc.SNAPSHOT)
-        : rpc.isServedInAnyState();
+  private boolean maySave(RequestContext context) {
+    SSLSession tls = context.peer().tls();
+    return state.summary().appliedIndex() > 0
+        && !state.isBlank()
+        && (authenticator.isOn() || (tls != null && CertificateLogin.of(tls, 0) != null));
   }
 
   @Override
@@ -125,11 +137,12 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
           public void failed(EtcdException error) {
             if (state.hasCaughtUp() || !error.text().equals(EtcdError.TIMEOUT.text())) {
               otherwise.accept(error);
-            } else if (isServedEarly(rpc)) {
+            } else if (isServedEarly(rpc, context)) {
               then.run();
             } else {
-              otherwise.accept(
-                  new EtcdException(EtcdError.Code.UNAVAILABLE, MemberState.NOT_CAUGHT_UP));
+              boolean hasCopy = rpc == Rpc.SNAPSHOT && state.isLoneSurvivor() && !state.isBlank();
+              String text = MemberState.NOT_CAUGHT_UP + (hasCopy ? OFFLINE_REMEDY : "");
+              otherwise.accept(new EtcdException(EtcdError.Code.UNAVAILABLE, text));
             }
           }
         }.guardedBy(context.guard()));

@@ -129,6 +129,7 @@ record MaintenanceService(
     ahead.reserve(SnapshotParts.HEAP_BYTES);
     return SnapshotParts.source(
         maintenance::openSnapshot,
+        maintenance.readerBudget(),
         snapshotThrottle.get(),
         () -> authenticator.requester(call.context()).checkRoot(state.auth()),
         metrics::snapshotSent,

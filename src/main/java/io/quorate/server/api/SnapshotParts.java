@@ -5,6 +5,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Sha256;
 import io.quorate.node.etcdformat.BackendExport;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.proto.etcd.SnapshotResponse;
 import io.quorate.storage.lmdb.CorruptStoreException;
@@ -36,7 +37,7 @@ final class SnapshotParts {
   /** The parts that are read ahead, and the buffers of the snapshot. */
   static final int HEAP_BYTES = 32 * PART_BYTES;
 
-  /** A snapshot keeps the store from reusing pages, so a client may not pause for longer. */
+  /** A snapshot takes one of few slots, so a client may not pause for longer. */
   static final Duration STALL_MAX = Duration.ofMinutes(2);
 
   /** The result of a step that has nothing to send yet. */
@@ -55,12 +56,14 @@ final class SnapshotParts {
   private final SnapshotPages pages;
   private final Format format;
   private final MessageDigest digest = Sha256.create();
+  private final ReaderBudget.Claim claim;
   private @Nullable BackendExport export;
   private boolean digestSent;
 
-  private SnapshotParts(SnapshotPages pages, Format format) {
+  private SnapshotParts(SnapshotPages pages, Format format, ReaderBudget budget) {
     this.pages = pages;
     this.format = format;
+    this.claim = budget.open(this::release);
   }
 
   /**
@@ -72,6 +75,7 @@ final class SnapshotParts {
    */
   static Source<SnapshotResponse, NotUsed> source(
       Supplier<CompletionStage<SnapshotPages>> openSnapshot,
+      ReaderBudget budget,
       BulkWorkThrottle throttle,
       Runnable permission,
       LongConsumer onSent,
@@ -82,7 +86,8 @@ final class SnapshotParts {
             () ->
                 openSnapshot
                     .get()
-                    .thenApply(pages -> new SnapshotParts(permitted(pages, permission), format)),
+                    .thenApply(
+                        pages -> new SnapshotParts(permitted(pages, permission), format, budget)),
             parts -> throttle.run(parts::next),
             parts -> {
               if (parts.close()) {
@@ -115,7 +120,11 @@ final class SnapshotParts {
   }
 
   private synchronized Optional<SnapshotResponse> next() {
-    if (digestSent || !pages.isOpen()) {
+    if (digestSent) {
+      return Optional.empty();
+    }
+    claim.check();
+    if (!pages.isOpen()) {
       return Optional.empty();
     }
     try {
@@ -165,10 +174,15 @@ final class SnapshotParts {
 
   /** Closes the snapshot; returns whether all of it was read. */
   private synchronized boolean close() {
-    if (export != null) {
+    claim.close();
+    release();
+    return digestSent;
+  }
+
+  private synchronized void release() {
+    if (export != null && pages.isOpen()) {
       export.close();
     }
     pages.close();
-    return digestSent;
   }
 }

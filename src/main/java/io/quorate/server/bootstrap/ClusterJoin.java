@@ -117,7 +117,8 @@ public final class ClusterJoin {
         });
     ClusterMembers cluster = inquire(others, peers, JOIN_WITHIN, stop);
     ClusterMember self = findSelf(mode, cluster.members(), new UrlComparison(stop));
-    if (self.clientUrls().isEmpty() && !mode.lostId().equals(OptionalLong.of(self.id()))) {
+    boolean mayKeepId = self.clientUrls().isEmpty() || self.learner();
+    if (mayKeepId && !mode.lostId().equals(OptionalLong.of(self.id()))) {
       return new JoinedMember(
           new MemberIdentity(cluster.id(), self.id(), mode.name()), cluster.members());
     }

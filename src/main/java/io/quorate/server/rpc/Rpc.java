@@ -93,6 +93,7 @@ public enum Rpc {
   PAST("quoratepb.Inspect/Past", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   DELETIONS("quoratepb.Inspect/Deletions", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   PURGE("quoratepb.Inspect/Purge", ROOT, LEARNER, ADMIN, EXEMPT, ALWAYS),
+  ERASE("quoratepb.Inspect/Erase", ROOT, LEARNER, ADMIN, EXEMPT, ALWAYS),
   USAGE("quoratepb.Inspect/Usage", ROOT, REPLICA, ADMIN, EXEMPT, READ, KEY),
   TOP("quoratepb.Inspect/Top", ROOT, REPLICA, ADMIN, EXEMPT, READ),
   HEALTH_CHECK("grpc.health.v1.Health/Check", OPEN, UNREADY, ADMIN, EXEMPT, READ),

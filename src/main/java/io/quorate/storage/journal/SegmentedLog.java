@@ -10,13 +10,16 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -69,6 +72,8 @@ public final class SegmentedLog implements Closeable {
   private boolean closed;
 
   private final AtomicBoolean savingSyncedOffset = new AtomicBoolean();
+  private final AtomicReference<@Nullable CompletableFuture<Boundary>> ending =
+      new AtomicReference<>();
   private volatile WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
   private volatile DiskSpace space;
 
@@ -78,6 +83,11 @@ public final class SegmentedLog implements Closeable {
     /** A record of {@code bytes} was written in {@code writeNanos}, and synced. */
     void written(int bytes, long writeNanos, long syncNanos);
   }
+
+  /**
+   * The beginning of the segment with the number {@code segment}, after the entry {@code index}.
+   */
+  public record Boundary(long segment, long index) {}
 
   private SegmentedLog(
       JournalSettings settings,
@@ -192,6 +202,9 @@ public final class SegmentedLog implements Closeable {
   void deleteTo(String persistenceId, long sequenceNr) throws IOException {
     synchronized (writing) {
       checkUsable();
+      if (isEnding()) {
+        rollOrFail();
+      }
       long to = Math.min(sequenceNr, state.highestSequenceNr(persistenceId));
       if (to <= state.deletedTo(persistenceId)) {
         return;
@@ -235,6 +248,23 @@ public final class SegmentedLog implements Closeable {
   public void keepReadableAfter(String persistenceId, long index) {
     state.keepReadableAfter(persistenceId, index);
     deleteUnneeded();
+  }
+
+  /** Makes the next write or deletion begin a segment, so that all earlier ones can be deleted. */
+  public CompletableFuture<Boundary> endSegment() {
+    return Objects.requireNonNull(
+        ending.updateAndGet(asked -> asked == null ? new CompletableFuture<>() : asked));
+  }
+
+  /** Whether an {@link #endSegment} is outstanding. */
+  public boolean isEnding() {
+    return ending.get() != null;
+  }
+
+  /** Whether a file with records before {@code boundary} exists. Blocks. */
+  public boolean hasFilesBefore(Boundary boundary) throws IOException {
+    Path first = disk.list(settings.directory(), Segment.SUFFIX).getFirst();
+    return first.compareTo(Segment.pathOf(settings.directory(), boundary.segment())) < 0;
   }
 
   /** Reports each write to {@code observer}. */
@@ -321,7 +351,9 @@ public final class SegmentedLog implements Closeable {
     try {
       meanRecordBytes += (record.recordBytes() - meanRecordBytes) / MEAN_RECORDS;
       boolean areSmall = meanRecordBytes < settings.largeRecordBytes() / SMALL_RECORD_DIVISOR;
-      if (active.end() + record.recordBytes() > active.capacity() || (isGrowing && areSmall)) {
+      if (active.end() + record.recordBytes() > active.capacity()
+          || (isGrowing && areSmall)
+          || isEnding()) {
         space.whenRoom(() -> roll(record.recordBytes()));
       }
       ByteBuffer bytes = record.seal(type, nextRecordNumber);
@@ -335,6 +367,15 @@ public final class SegmentedLog implements Closeable {
       throw e;
     } catch (RuntimeException e) {
       failure = new IOException("journal failed: " + e, e);
+      throw e;
+    }
+  }
+
+  private void rollOrFail() throws IOException {
+    try {
+      space.whenRoom(() -> roll(0));
+    } catch (IOException e) {
+      failure = e;
       throw e;
     }
   }
@@ -397,6 +438,10 @@ public final class SegmentedLog implements Closeable {
     active = segment;
     isGrowing = grows;
     activeFile = next.file();
+    CompletableFuture<Boundary> asked = ending.getAndSet(null);
+    if (asked != null) {
+      asked.complete(new Boundary(segment.number(), state.lastIndex(LogEvent.PERSISTENCE_ID)));
+    }
     deleteUnneeded();
     return segment;
   }

@@ -12,6 +12,7 @@ import static org.lmdbjava.EnvFlags.MDB_RDONLY_ENV;
 
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.FileSpace;
+import io.quorate.platform.files.LockLocation;
 import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.Volume;
 import java.io.IOException;
@@ -69,6 +70,9 @@ final class LmdbGeneration {
   /** Below this free space, in bytes, {@link #EIO} means a full disk. */
   private static final long FULL_BYTES_MAX = 32L << 20;
 
+  /** More than a transaction adds to the file, in bytes. */
+  private static final long GROWTH_BYTES_MAX = 4L << 30;
+
   /** All that are open, so that the simulator can close those of a process that has crashed. */
   static final Set<LmdbGeneration> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -80,6 +84,7 @@ final class LmdbGeneration {
   private final Path dir;
   private final Env<ByteBuffer> env;
   private final int pageBytes;
+  private final boolean isOnXfs;
   private final Dbi<ByteBuffer> tables;
   private final Dbi<ByteBuffer> keys;
   private final Dbi<ByteBuffer> revs;
@@ -135,6 +140,7 @@ final class LmdbGeneration {
     this.dir = dir;
     this.env = openEnv(dir, mapBytes, flags);
     this.pageBytes = env.stat().pageSize;
+    this.isOnXfs = !env.isReadOnly() && Volume.typeOf(dir).equals("xfs");
     boolean opened = false;
     // One transaction for all, since each commit is synced.
     try (Txn<ByteBuffer> txn = env.isReadOnly() ? env.txnRead() : env.txnWrite()) {
@@ -161,16 +167,21 @@ final class LmdbGeneration {
 
   private static Env<ByteBuffer> openEnv(Path dir, long mapBytes, EnvFlags... flags) {
     Path file = GenerationDirs.dataFile(dir);
+    boolean isReadOnly = List.of(flags).contains(MDB_RDONLY_ENV);
     try {
       return AddressSpace.open(
-          List.of(flags).contains(MDB_RDONLY_ENV) ? mapBytes : MappedFiles.prepare(file, mapBytes),
+          isReadOnly ? mapBytes : MappedFiles.prepare(file, mapBytes),
           file.toFile().length(),
-          size ->
-              Env.create(BufferProxies.proxy())
-                  .setMapSize(size)
-                  .setMaxDbs(4)
-                  .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
-                  .open(dir.toFile(), flags));
+          size -> {
+            Env.Builder<ByteBuffer> env =
+                Env.create(BufferProxies.proxy())
+                    .setMapSize(size)
+                    .setMaxDbs(4)
+                    .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS);
+            return isReadOnly
+                ? env.open(dir.toFile(), flags)
+                : LockLocation.open(file, at -> env.open(at, flags));
+          });
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
@@ -202,6 +213,7 @@ final class LmdbGeneration {
 
   /** The same; {@code onCommit} gets the duration of the commit, in nanoseconds. */
   <E extends Exception> void write(Change<E> change, LongConsumer onCommit) throws E {
+    extendOnXfs(GROWTH_BYTES_MAX);
     try (Txn<ByteBuffer> txn = env.txnWrite()) {
       change.writeTo(txn);
       long begin = System.nanoTime();
@@ -213,6 +225,23 @@ final class LmdbGeneration {
         confirm(file());
       }
       throw failure;
+    } finally {
+      extendOnXfs(0);
+    }
+  }
+
+  /**
+   * Ends the file {@code bytes} after its last page. For a write beyond the end of a file, XFS
+   * reserves as many blocks as the file has. Those count as used, and LMDB's writes to another file
+   * fail before XFS takes them back. A write within the length of a sparse file reserves nothing.
+   */
+  private void extendOnXfs(long bytes) {
+    if (isOnXfs) {
+      try (RandomAccessFile open = new RandomAccessFile(file().toFile(), "rw")) {
+        open.setLength(fileBytes() + bytes);
+      } catch (IOException e) {
+        // Any length from the last page on is valid.
+      }
     }
   }
 

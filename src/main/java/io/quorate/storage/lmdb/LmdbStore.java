@@ -13,6 +13,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.DurableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Stat;
+import org.lmdbjava.Txn;
 
 /**
  * The store on disk: the current LMDB environment, and every commit to it. One thread writes
@@ -51,6 +53,7 @@ public final class LmdbStore implements AutoCloseable {
   private long obsoleteBytes;
   private Revision obsoleteCursor = Revision.START;
   private long installedIndex;
+  private volatile Pages pages = new Pages(0, 0, 0);
   private volatile KeyCount keyCount = KeyCount.EMPTY;
   private volatile LongConsumer commitObserver = nanos -> {};
   private volatile Consumer<Optional<Path>> fileObserver = file -> {};
@@ -74,6 +77,7 @@ public final class LmdbStore implements AutoCloseable {
         readMeta(view);
       }
       diskBytes = new Rollback(this).run();
+      countPages();
     } catch (RuntimeException e) {
       close();
       throw e;
@@ -226,6 +230,33 @@ public final class LmdbStore implements AutoCloseable {
     }
   }
 
+  /**
+   * The pages of the file, in bytes.
+   *
+   * @param freeBytes those that no table uses, which a reader may still need
+   * @param keyBytes those of the table of keys
+   */
+  public record Pages(long fileBytes, long freeBytes, long keyBytes) {}
+
+  /** The pages after the last checkpoint or compaction. Any thread. */
+  public Pages pages() {
+    return pages;
+  }
+
+  private void countPages() {
+    try (Txn<ByteBuffer> txn = current.env().txnRead()) {
+      long keyBytes = bytesOf(current.keys().stat(txn));
+      pages = new Pages(current.fileBytes(), current.freeBytes(txn), keyBytes);
+    }
+  }
+
+  /** About how many bytes of pages a checkpoint of {@code memtable} writes. */
+  public long pageBytesFor(Memtable memtable) {
+    long[] keys = {0};
+    memtable.forEachKey(row -> keys[0]++);
+    return memtable.countedBytes() + Math.min(keys[0] * current.pageBytes(), pages.keyBytes());
+  }
+
   /** About how large a defragmented copy would be, in bytes. Any thread. */
   public long copyBytes() {
     return estimate(false);
@@ -322,6 +353,7 @@ public final class LmdbStore implements AutoCloseable {
     keyCount = count;
     meta = state;
     diskBytes = bytes;
+    countPages();
     GenerationDirs.sweep(dir, into.dir());
     return countedBytes();
   }
@@ -414,6 +446,7 @@ public final class LmdbStore implements AutoCloseable {
         },
         commitObserver);
     diskBytes = bytes;
+    countPages();
     compactionProgress = next;
     obsoleteBytes = next.finished() == at ? 0 : Math.max(0, obsoleteBytes - slice.countedBytes());
     return new CompactionStep(slice.removed(), next.finished() == at);
@@ -476,6 +509,7 @@ public final class LmdbStore implements AutoCloseable {
     }
     GenerationDirs.makeCurrent(dir, copied);
     current = next;
+    countPages();
     announceFile();
     old.replaced();
   }
@@ -505,6 +539,7 @@ public final class LmdbStore implements AutoCloseable {
     try (DiskView view = openView()) {
       readMeta(view);
     }
+    countPages();
     announceFile();
     old.replaced();
   }

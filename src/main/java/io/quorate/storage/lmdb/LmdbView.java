@@ -121,6 +121,13 @@ final class LmdbView implements DiskView {
   }
 
   @Override
+  public Bytes valueStart(Revision revision, int bytes) {
+    ByteBuffer found = generation.revs().get(txn, keys.ofRevision(revision));
+    Bytes start = found == null ? null : codec.valueStart(found, bytes);
+    return start != null ? start : DiskView.super.valueStart(revision, bytes);
+  }
+
+  @Override
   public @Nullable RowHead headAt(Revision revision) {
     ByteBuffer lmdbKey = keys.ofRevision(revision);
     ByteBuffer found = generation.revs().get(txn, lmdbKey);

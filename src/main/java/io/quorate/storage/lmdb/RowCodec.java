@@ -217,6 +217,12 @@ final class RowCodec {
     return new RowHead(decodeWithoutValue(lmdbKey, in), size(lmdbKey, in).valueBytes());
   }
 
+  /** Up to {@code bytes} of the value in a row of {@code revs}, unverified; null if it has none. */
+  @Nullable Bytes valueStart(ByteBuffer in, int bytes) {
+    RowSize size = isInPieces(in) ? null : unverifiedSize(in);
+    return size == null ? null : Bytes.copyOf(in.slice(at, Math.min(bytes, size.valueBytes())));
+  }
+
   private @Nullable RowSize unverifiedSize(ByteBuffer in) {
     try {
       Revision previous = previous(in);

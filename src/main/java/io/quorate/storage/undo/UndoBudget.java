@@ -9,7 +9,6 @@ import io.quorate.core.undo.VersionSample;
 import io.quorate.core.undo.VersionSample.Item;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,7 +52,7 @@ public final class UndoBudget {
   private final long spanSecondsMax;
 
   /** The size of each file's entries before compression. */
-  private final Map<Path, Long> plainBytes = new HashMap<>();
+  private final Map<UndoFile, Long> plainBytes = new HashMap<>();
 
   private int filesMax = FILES_MAX;
   private long evictedDeletion;
@@ -152,7 +151,7 @@ public final class UndoBudget {
       return;
     }
     List<UndoFile> files = directory.files();
-    plainBytes.keySet().retainAll(files.stream().map(UndoFile::path).toList());
+    plainBytes.keySet().retainAll(files);
     boolean hasRoom = limit < bytesMax;
     long[] shrunk = shrunkBytes(files);
     List<Predicate<Retired>> kept = new ArrayList<>();
@@ -196,7 +195,7 @@ public final class UndoBudget {
    */
   private double sample(
       UndoFile file, int source, Predicate<Retired> filter, VersionSample sample) {
-    long plain = plainBytes.computeIfAbsent(file.path(), any -> scan(file, (entry, bytes) -> {}));
+    long plain = plainBytes.computeIfAbsent(file, any -> scan(file, (entry, bytes) -> {}));
     double ratio = Math.min(1, (double) file.fileBytes() / plain);
     scan(
         file,

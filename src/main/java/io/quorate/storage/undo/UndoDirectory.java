@@ -2,6 +2,7 @@ package io.quorate.storage.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Retired;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -186,8 +188,51 @@ public final class UndoDirectory implements DiskSpace.Expendable {
         () -> {});
   }
 
+  /** Removes the values of the matching entries of {@code keys} from all files, or fails. */
+  public void erase(KeyRange keys, Predicate<Retired> matches) throws IOException {
+    Predicate<Retired> isErased =
+        entry -> entry.valueBytes() > 0 && keys.contains(entry.key()) && matches.test(entry);
+    for (UndoFile file : files) {
+      try {
+        if (hasAny(file, keys, isErased)) {
+          rewrite(List.of(file), entry -> false, isErased);
+        }
+      } catch (UndoFile.UnreadableException e) {
+        failed(e);
+        if (files.contains(file)) {
+          throw new IOException(e.getMessage(), e);
+        }
+      }
+    }
+    // Files that a start could not read, or whose deletion has failed.
+    List<Path> known = files.stream().map(UndoFile::path).toList();
+    for (Path path : paths()) {
+      if (!known.contains(path)) {
+        DurableFile.remove(path);
+      }
+    }
+  }
+
+  private boolean hasAny(UndoFile file, KeyRange keys, Predicate<Retired> matches) {
+    AtomicBoolean found = new AtomicBoolean();
+    file.scan(
+        keys.from(),
+        entry -> {
+          onProgress.run();
+          found.set(matches.test(entry));
+          return !found.get() && keys.contains(entry.key());
+        });
+    return found.get();
+  }
+
   /** Replaces adjacent files by one, which records the entries that it lacks. */
   void rewrite(List<UndoFile> parts, Predicate<Retired> isEvicted) throws IOException {
+    rewrite(parts, isEvicted, entry -> false);
+  }
+
+  private void rewrite(
+      List<UndoFile> parts, Predicate<Retired> isEvicted, Predicate<Retired> isErased)
+      throws IOException {
     List<UndoFile.Cursor> cursors = new ArrayList<>();
     Runnable closeParts = () -> cursors.forEach(UndoFile.Cursor::close);
     try {
@@ -210,7 +255,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
               if (isEvicted.test(entry)) {
                 evicted.add(entry.key(), Evictions.Last.of(entry.until(), entry.wasDeleted()));
               } else {
-                writer.add(entry);
+                writer.add(isErased.test(entry) ? entry.erased() : entry);
               }
               advance.accept(head.getValue());
             }

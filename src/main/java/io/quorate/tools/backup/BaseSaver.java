@@ -7,8 +7,11 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.UnnamedFile;
+import io.quorate.storage.lmdb.NativeLibraries;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -31,11 +34,11 @@ public final class BaseSaver implements Backup.Bases {
   /** Saves snapshots. */
   public interface Snapshots {
     /**
-     * Saves a snapshot of a member to {@code file}, which does not exist. Blocks.
+     * Writes a snapshot of a member to {@code file}, which is empty. Blocks.
      *
      * @param onData is told of data that arrives, which shows that the member has chosen its state
      */
-    void save(Path file, Runnable onData) throws IOException;
+    void save(FileChannel file, Runnable onData) throws IOException;
   }
 
   /** What a snapshot contains. */
@@ -59,10 +62,12 @@ public final class BaseSaver implements Backup.Bases {
   @Override
   public Backup.Stored save(Backup.BaseWriter writer, Clock clock, Consumer<String> notes)
       throws IOException {
-    try (ScratchFolder scratch = new ScratchFolder(workDir, notes)) {
+    try (ScratchFolder scratch = new ScratchFolder(workDir, notes);
+        UnnamedFile copy = UnnamedFile.create(scratch.snapshot())) {
+      NativeLibraries.load(workDir);
       AtomicReference<Instant> begun = new AtomicReference<>();
-      Path file = scratch.snapshot();
-      Saved saved = saveTo(file, begun, clock);
+      Path file = copy.path();
+      Saved saved = saveTo(copy, begun, clock);
       return writer.write(
           saved.revision(),
           Objects.requireNonNullElseGet(begun.get(), clock::instant),
@@ -72,13 +77,15 @@ public final class BaseSaver implements Backup.Bases {
   }
 
   /** Saves a snapshot of the present to {@code file}, and verifies its rows. Blocks. */
-  private Saved saveTo(Path file, AtomicReference<Instant> begun, Clock clock) throws IOException {
+  private Saved saveTo(UnnamedFile file, AtomicReference<Instant> begun, Clock clock)
+      throws IOException {
     long revision = cluster.revision();
     long index = cluster.appliedIndex();
     for (int attempt = 1; ; attempt++) {
       begun.set(null);
+      file.channel().truncate(0);
       try {
-        snapshots.save(file, () -> begun.compareAndSet(null, clock.instant()));
+        snapshots.save(file.channel(), () -> begun.compareAndSet(null, clock.instant()));
       } catch (BackupException e) {
         if (attempt == ATTEMPTS_MAX || !(e.getCause() instanceof ClientException.Unavailable)) {
           throw e;
@@ -87,7 +94,7 @@ public final class BaseSaver implements Backup.Bases {
         revision = cluster.revision();
         continue;
       }
-      Saved saved = read(file);
+      Saved saved = read(file.path());
       Optional<String> fault = fault(saved, revision, index);
       if (fault.isEmpty()) {
         return saved;
@@ -96,7 +103,6 @@ public final class BaseSaver implements Backup.Bases {
         throw new BackupException(
             "no current snapshot after %d attempts: %s".formatted(attempt, fault.get()));
       }
-      Files.delete(file);
     }
   }
 

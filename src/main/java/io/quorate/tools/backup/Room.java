@@ -9,7 +9,23 @@ import java.util.Map;
 
 /** Checks the free space before work on a whole store begins. */
 public final class Room {
+  /** A kubelet evicts pods if less than this part of its node's disk is free. */
+  private static final double NODE_FREE_SHARE_MIN = 0.15;
+
   private Room() {}
+
+  /** The free space of {@code dir}. The temporary files of a pod are on the disk of its node. */
+  static long freeBytes(Path dir) {
+    boolean isOnNode =
+        System.getenv("KUBERNETES_SERVICE_HOST") != null
+            && dir.toAbsolutePath().startsWith(System.getProperty("java.io.tmpdir"));
+    return freeBytes(Volume.of(existing(dir)), isOnNode);
+  }
+
+  static long freeBytes(Volume volume, boolean isOnNode) {
+    long kept = isOnNode ? (long) (volume.totalBytes() * NODE_FREE_SHARE_MIN) : 0;
+    return Math.max(0, volume.freeBytes() - kept);
+  }
 
   /**
    * Checks that the volume of {@code dir}, which may not exist yet, has {@code bytes} free.
@@ -17,7 +33,7 @@ public final class Room {
    * @param what what needs them, for the message
    */
   public static void check(Path dir, long bytes, String what) throws BackupException {
-    long free = Volume.of(existing(dir)).freeBytes();
+    long free = freeBytes(dir);
     if (free < bytes) {
       throw new BackupException(
           "%s needs %s in %s, but only %s are free"

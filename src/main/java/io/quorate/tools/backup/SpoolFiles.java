@@ -7,7 +7,6 @@ import io.quorate.base.Check;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.platform.files.FileErrors;
-import io.quorate.platform.files.Volume;
 import io.quorate.tools.cli.HumanBytes;
 import java.io.EOFException;
 import java.io.IOException;
@@ -78,7 +77,7 @@ public final class SpoolFiles implements AutoCloseable {
 
   /** An empty queue in {@code dir}, for the revisions after {@code after}. */
   public SpoolFiles(Path dir, long after) {
-    this(dir, after, SEGMENT_BYTES, () -> Volume.of(dir).freeBytes());
+    this(dir, after, SEGMENT_BYTES, () -> Room.freeBytes(dir));
   }
 
   SpoolFiles(Path dir, long after, long segmentBytes, LongSupplier freeBytes) {

@@ -61,7 +61,7 @@ public final class SnapshotSave {
     boolean opened = false;
     try (FileChannel to = save.open()) {
       opened = true;
-      save.fetch(snapshot, to, within, progress);
+      fetch(snapshot, to, within, progress);
       verifier.verify(save.part);
       save.rename();
     } catch (IOException e) {
@@ -98,7 +98,8 @@ public final class SnapshotSave {
     }
   }
 
-  private void fetch(
+  /** Writes a snapshot to an open file, and syncs it. */
+  public static void fetch(
       Publisher<Bytes> snapshot, FileChannel to, Duration within, LongConsumer progress) {
     SnapshotWriter writer = new SnapshotWriter(to, progress);
     snapshot.subscribe(writer);

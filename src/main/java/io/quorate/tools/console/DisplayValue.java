@@ -1,25 +1,20 @@
 package io.quorate.tools.console;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.SafeText;
+import io.quorate.storage.values.Secrets;
 import io.quorate.tools.values.Decoded;
 import io.quorate.tools.values.Format;
 import io.quorate.tools.values.Values;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A value as the console displays it. */
 final class DisplayValue {
   private static final int TEXT_CHARS_MAX = 256 * 1024;
   private static final int PREVIEW_CHARS_MAX = 200;
-
-  private static final Pattern SECRET_KEY =
-      Pattern.compile("secret|passw|credential|token|private.?key", Pattern.CASE_INSENSITIVE);
 
   private final Bytes value;
   private final Decoded natural;
@@ -28,7 +23,7 @@ final class DisplayValue {
   DisplayValue(ByteString key, ByteString value) {
     this.value = Bytes.wrap(value.toByteArray());
     this.natural = Values.decode(this.value);
-    this.isSecret = natural.isSecret() || SECRET_KEY.matcher(key.toString(ISO_8859_1)).find();
+    this.isSecret = Secrets.isSecret(Bytes.wrap(key.toByteArray()), this.value);
   }
 
   /** The format that a request asks for, if any. */

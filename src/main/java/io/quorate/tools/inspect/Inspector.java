@@ -337,6 +337,11 @@ public final class Inspector {
       // The store was still empty.
       return 1;
     }
+    if (found.getReach().getNeedsRoot()) {
+      throw new BadPointException(
+          "time %s precedes the last compaction, and compacted revisions need the root role"
+              .formatted(TimeText.of(unixSeconds)));
+    }
     if (first == 0) {
       throw new BadPointException(
           "no revision has a time yet: times begin with the first write after all members have"

@@ -48,6 +48,9 @@ public final class PastReads {
           "the undo history has a gap from revision %d to %d"
               .formatted(gap.getFirst(), gap.getLast()));
     }
+    if (reach.getNeedsRoot()) {
+      lines.add("compacted revisions need the root role");
+    }
     for (ByteString prefix : reach.getExcludedList()) {
       lines.add("the undo history excludes " + GoText.quote(prefix.toByteArray()));
     }
@@ -146,7 +149,10 @@ public final class PastReads {
 
   private void noteLost(KeyValue kv) {
     if (++lostKeys <= KEYS_NAMED_MAX) {
-      omissions.add("the value of " + GoText.quote(kv.getKey().toByteArray()) + " was not kept");
+      omissions.add(
+          "the value of "
+              + GoText.quote(kv.getKey().toByteArray())
+              + " was not kept, or was erased");
     }
   }
 

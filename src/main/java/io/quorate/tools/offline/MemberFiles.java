@@ -6,6 +6,7 @@ import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.store.InitialStore;
 import io.quorate.node.store.StoppedStore;
+import io.quorate.node.undo.SecretErasure;
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
@@ -166,8 +167,11 @@ public final class MemberFiles implements AutoCloseable {
    */
   public record Defragmented(long before, long after) {}
 
-  /** Copies the store into a file without free pages, which replaces it atomically. */
-  public Defragmented defragment() throws IOException {
+  /**
+   * Copies the store into a file without free pages, which replaces it atomically. Erases secrets
+   * as a running member does, except in the log.
+   */
+  public Defragmented defragment() throws IOException, DataDirException {
     try (LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
       long before = store.fileBytes();
       // A stopped member writes nothing else, so the copy may take the reserve.
@@ -177,6 +181,8 @@ public final class MemberFiles implements AutoCloseable {
         throw new DiskFullException(dir.store(), needed, free);
       }
       store.finishDefragmentation(store.beginDefragmentation().run());
+      SecretErasure.run(dir.store(), owner().identity().clusterId(), store);
+      dir.deleteEtcdFiles();
       return new Defragmented(before, store.fileBytes());
     } catch (RuntimeException e) {
       // The store reports a full disk and damaged pages like this.

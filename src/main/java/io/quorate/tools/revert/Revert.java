@@ -21,6 +21,9 @@ import java.util.stream.Stream;
 
 /** One revert: its {@link #preview}, and perhaps its {@link #write}. For one thread; blocks. */
 public final class Revert {
+  /** How many keys without their earlier value an error names. */
+  private static final int LOST_NAMED_MAX = 10;
+
   /** How long the result must stand by default. */
   public static final Duration SETTLE = Duration.ofSeconds(10);
 
@@ -70,6 +73,7 @@ public final class Revert {
 
   private final Selection selection;
   private final List<Method> methods = new ArrayList<>();
+  private final List<String> lostKeys = new ArrayList<>();
   private final Tally planned = new Tally();
   private boolean hasLeases;
   private long recreated;
@@ -128,7 +132,9 @@ public final class Revert {
   }
 
   private void plan(Step step) {
-    planned.add(step);
+    if (planned.add(step) <= LOST_NAMED_MAX && step.kind() == Step.Kind.LOST) {
+      lostKeys.add(Values.line(step.key()));
+    }
     if (step.kind() == Step.Kind.CHANGED
         && selection.isDeletion()
         && isRecreated(step.past().orElseThrow(), step.present().orElseThrow())) {
@@ -195,10 +201,11 @@ public final class Revert {
       losses.add(
           "keys that were created again (%d) are replaced only with --exact".formatted(recreated));
     }
-    if (planned.counts().containsKey(Step.Kind.LOST)) {
+    long lost = planned.counts().getOrDefault(Step.Kind.LOST, 0L);
+    if (lost > 0) {
       losses.add(
-          "the earlier state of %d keys was not kept"
-              .formatted(planned.counts().get(Step.Kind.LOST)));
+          "the earlier state of %d keys was not kept, or was erased as a secret: %s%s"
+              .formatted(lost, String.join(", ", lostKeys), lost > lostKeys.size() ? ", ..." : ""));
       List<String> omissions = PastReads.omissions(previewed.coverage());
       if (!omissions.isEmpty()) {
         losses.add(

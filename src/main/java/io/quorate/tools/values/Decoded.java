@@ -7,9 +7,6 @@ package io.quorate.tools.values;
  * @param format how the value is shown
  * @param description one short line, such as {@code JSON} or {@code Kubernetes apps/v1 Deployment}
  * @param text lines, separated by line feeds; they may contain tabs
- * @param isSecret whether the value is a Secret of Kubernetes that is not encrypted, in whatever
- *     format it is shown. The text does not hide it; the description reveals nothing of it.
  * @param isCut whether the value is too large to be shown in full; the last line says so too
  */
-public record Decoded(
-    Format format, String description, String text, boolean isSecret, boolean isCut) {}
+public record Decoded(Format format, String description, String text, boolean isCut) {}

@@ -24,15 +24,9 @@ record KubernetesObject(String type, Map<String, Object> fields) {
   static final int DEPTH_MAX = 32;
 
   static final Bytes MAGIC = Bytes.utf8("k8s\0");
-  private static final Bytes SECRET = MAGIC.concat(Bytes.utf8("\n\f\n\2v1\22\6Secret"));
   private static final Pattern TYPE = Pattern.compile("[\\w./-]{1,320} \\w{1,64}");
   private static final Set<Object> ZEROS =
       Set.of("", new Literal("0"), new Literal("false"), Literal.NULL, Map.of());
-
-  /** Whether {@code value} begins as a Secret does, even if the rest is damaged. */
-  static boolean isSecret(Bytes value) {
-    return value.startsWith(SECRET);
-  }
 
   /** Reads the envelope, with the type in field 1 and the object in field 2; null if it is none. */
   static @Nullable KubernetesObject read(Bytes value) {

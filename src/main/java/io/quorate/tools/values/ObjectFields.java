@@ -1,8 +1,10 @@
 package io.quorate.tools.values;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Encryption;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
+import io.quorate.storage.values.CompressedObject;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +22,6 @@ public final class ObjectFields {
           KubernetesObject.MAGIC,
           CompressedObject.MAGIC,
           Bytes.wrap(HexFormat.of().parseHex("d9d9f7")));
-
-  private static final Bytes ENCRYPTED = Bytes.utf8("k8s:enc:");
 
   private static final ObjectFields OPAQUE = new ObjectFields(null);
 
@@ -45,7 +45,7 @@ public final class ObjectFields {
 
   /** Whether kube-apiserver has encrypted {@code value}. */
   public static boolean isEncrypted(Bytes value) {
-    return value.startsWith(ENCRYPTED);
+    return Encryption.of(value).isPresent();
   }
 
   /** Whether {@code value} begins as only an object of Kubernetes does. JSON has no such mark. */

@@ -2,6 +2,7 @@ package io.quorate.tools.values;
 
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.storage.values.CompressedObject;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.quorate.tools.values;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Encryption;
 import io.quorate.base.GoText;
 import io.quorate.base.RawText;
+import io.quorate.storage.values.CompressedObject;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Turns any bytes into text for people. Never throws. Thread-safe. */
@@ -16,15 +16,12 @@ public final class Values {
   public static final int TEXT_CHARS_MAX = 8 * 1024 * 1024;
 
   /** The most bytes that are read. Of a larger value they are shown as text or hex. */
-  static final int VALUE_BYTES_MAX = 4 * 1024 * 1024;
+  static final int VALUE_BYTES_MAX = CompressedObject.OBJECT_BYTES_MAX;
 
   /** A value is text unless more of its characters than this are controls or not UTF-8. */
   private static final int BINARY_PERCENT_MAX = 10;
 
   private static final int HEX_LINE_BYTES = 16;
-
-  private static final Pattern ENCRYPTED =
-      Pattern.compile("k8s:enc:([a-z0-9]{1,32}):(v[0-9]{1,3}):([^:]{1,253}):");
 
   private final Bytes bytes;
   private final boolean isWhole;
@@ -76,10 +73,10 @@ public final class Values {
       Json.indent(text, lines);
       return decoded(Format.JSON, "JSON", lines);
     }
-    Matcher encrypted = ENCRYPTED.matcher(text);
-    if (isWhole && encrypted.lookingAt()) {
-      String provider = encrypted.group(1) + " " + encrypted.group(2);
-      String key = encrypted.group(3);
+    Encryption encrypted = isWhole ? Encryption.of(bytes).orElse(null) : null;
+    if (encrypted != null) {
+      String provider = encrypted.provider() + " " + encrypted.version();
+      String key = encrypted.key();
       return asYaml(
           Format.ENCRYPTED,
           "encrypted by " + provider + " with " + GoText.escape(key, ""),
@@ -135,12 +132,6 @@ public final class Values {
     if (!isWhole) {
       lines.cut();
     }
-    Bytes object = CompressedObject.unwrap(bytes);
-    boolean isSecret =
-        KubernetesObject.isSecret(object)
-            || ((object.equals(bytes) ? json : new Values(object).json) instanceof Map<?, ?> fields
-                && "v1".equals(fields.get("apiVersion"))
-                && "Secret".equals(fields.get("kind")));
-    return new Decoded(format, description, lines.toString(), isSecret, lines.isCut());
+    return new Decoded(format, description, lines.toString(), lines.isCut());
   }
 }

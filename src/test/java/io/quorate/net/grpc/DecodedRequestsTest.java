@@ -59,4 +59,18 @@ class DecodedRequestsTest {
     assertThat(bytesOfPut("7801" + "0aff")).isEqualTo(UNKNOWN_BYTES);
     assertThat(bytesOfPut("7b".repeat(5000))).isEqualTo(101 * UNKNOWN_BYTES);
   }
+
+  @Test
+  void namesTheDepthThatTheDecoderRefuses() throws Exception {
+    TxnRequest txn = TxnRequest.getDefaultInstance();
+    for (int level = 0; level < 50; level++) {
+      txn = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(txn)).build();
+    }
+    assertThat(bytesOf(TxnRequest.parseFrom(txn.toByteArray()))).isPositive();
+    Message deeper =
+        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(txn)).build();
+    assertThatThrownBy(() -> TxnRequest.parseFrom(deeper.toByteArray()))
+        .hasMessageContaining("nest");
+    assertThatThrownBy(() -> bytesOf(deeper)).hasMessageEndingWith("100 messages deep");
+  }
 }

@@ -8,7 +8,9 @@ import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.SpaceUsage;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.store.StoreReader;
+import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import java.nio.file.Path;
@@ -43,7 +45,12 @@ class UsageScannerTest {
     }
     store.flush();
     StoreReader reader =
-        new StoreReader(Clock.SYSTEM, disk.store(), store.store().memtables(), damage -> {});
+        new StoreReader(
+            Clock.SYSTEM,
+            disk.store(),
+            new ReaderBudget(disk.store(), DiskSpace.withoutWaiting(dir)),
+            store.store().memtables(),
+            damage -> {});
     scanner = new UsageScanner(reader, pool::add, () -> TimeUnit.MILLISECONDS.toNanos(millis));
   }
 

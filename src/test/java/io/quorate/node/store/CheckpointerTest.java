@@ -40,9 +40,10 @@ class CheckpointerTest {
   private final CompactionPacer pacer =
       new CompactionPacer(clock, clock::nanoTime, () -> 0, -1, hashes::isAwaited);
 
-  private Checkpointer.Dependencies dependencies() {
+  private Checkpointer.Dependencies dependencies(LmdbDisk disk, Path dir) {
     return new Checkpointer.Dependencies(
         new CompactionHold(() -> 0, CompactionHold.HOLD_MAX),
+        new ReaderBudget(disk.store(), DiskSpace.withoutWaiting(dir)),
         at -> Math.min(at, archived),
         hashes,
         pacer,
@@ -71,7 +72,7 @@ class CheckpointerTest {
       BehaviorTestKit<Checkpointer.Command> checkpointer =
           BehaviorTestKit.create(
               Checkpointer.create(
-                  disk.store(), DiskSpace.withoutWaiting(dir), pace, dependencies()));
+                  disk.store(), DiskSpace.withoutWaiting(dir), pace, dependencies(disk, dir)));
       KvStoreHarness harness = new KvStoreHarness(disk);
       KvOp.Put put = putOf("k", "v");
       harness.write(put);
@@ -110,7 +111,7 @@ class CheckpointerTest {
                   disk.store(),
                   DiskSpace.withoutWaiting(dir),
                   CompactionPace.DEFAULT,
-                  dependencies()));
+                  dependencies(disk, dir)));
       KvStoreHarness harness = new KvStoreHarness(disk);
       for (int i = 0; i < 140; i++) {
         harness.write(putOf("k" + i % 10, "v" + i));
@@ -144,7 +145,7 @@ class CheckpointerTest {
                   disk.store(),
                   DiskSpace.withoutWaiting(dir),
                   CompactionPace.DEFAULT,
-                  dependencies()));
+                  dependencies(disk, dir)));
       checkpointer.runOne();
       StoreImport content = disk.store().imports().begin();
       StoreMeta meta = new StoreMeta(9, 2, 2, -1, 0, Membership.of(Set.of(1L)));

@@ -20,6 +20,7 @@ import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteExecution;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.mvcc.WriteTxn;
+import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import java.nio.file.Path;
@@ -67,6 +68,7 @@ class StoreReaderTest {
         new StoreReader(
             Clock.SYSTEM,
             disk.store(),
+            new ReaderBudget(disk.store(), DiskSpace.withoutWaiting(dir)),
             keys.memtables(),
             damage -> {
               throw damage;

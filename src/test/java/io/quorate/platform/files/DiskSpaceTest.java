@@ -197,4 +197,22 @@ class DiskSpaceTest {
           .containsExactly("deleted undo history to free disk space: 50: 30");
     }
   }
+
+  @Test
+  void freePagesOfTheStoreStandForHalfOfTheReserve() {
+    space.countFreePages(() -> 200);
+    assertThat(isShortAt(50)).isFalse();
+    assertThat(isShortAt(49)).isTrue();
+  }
+
+  @Test
+  void theBudgetOfReadersLeavesRoomForACopyWhateverTheyHaveTaken() {
+    for (long taken : new long[] {0, 30, 60}) {
+      free = 360 - taken;
+      space.countFreePages(() -> taken);
+      assertThat(space.freePageBytesMax(100)).isEqualTo(60);
+      assertThat(space.freePageBytesMax(300)).as("the least").isEqualTo(25);
+      assertThat(space.freePageBytesMax(320)).as("no copy fits").isEqualTo(80);
+    }
+  }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.EtcdError;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.threads.BulkWorkThrottle;
+import io.quorate.platform.files.DiskSpace;
 import io.quorate.proto.etcd.SnapshotResponse;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
@@ -62,6 +64,7 @@ class SnapshotPartsTest {
           requested.complete(null);
           return opened;
         },
+        new ReaderBudget(store, DiskSpace.withoutWaiting(Path.of(""))),
         throttle,
         permission,
         nanos -> {},

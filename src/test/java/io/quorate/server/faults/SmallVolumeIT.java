@@ -24,8 +24,8 @@ import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import io.quorate.testkit.SmallVolume;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Members whose data directory is a small tmpfs, in a mount namespace of its own. */
+/** Members whose data directory is a small volume, in a mount namespace of its own. */
 @Tag("member")
 class SmallVolumeIT {
   private static final String WAITS = "no space left on device; waiting for room";
@@ -67,16 +67,20 @@ class SmallVolumeIT {
     return servers.get(0);
   }
 
+  /** In rounds, since XFS and btrfs find more room after a sync. */
   private void fillTheVolume() throws IOException {
-    try (OutputStream out = Files.newOutputStream(ballast)) {
-      byte[] page = new byte[4096];
-      assertThatThrownBy(
-              () -> {
-                while (true) {
-                  out.write(page);
-                }
-              })
-          .isInstanceOf(IOException.class);
+    byte[] page = new byte[4096];
+    try (FileOutputStream out = new FileOutputStream(ballast.toFile())) {
+      for (int round = 0; round < 4; round++) {
+        assertThatThrownBy(
+                () -> {
+                  while (true) {
+                    out.write(page);
+                  }
+                })
+            .isInstanceOf(IOException.class);
+        out.getFD().sync();
+      }
     }
   }
 
@@ -182,6 +186,16 @@ class SmallVolumeIT {
     Files.delete(ballast);
     awaitCount(full, data, data.keys());
     assertThat(Files.readString(servers.get(1).logFile())).doesNotContain("NOSPACE");
+  }
+
+  /** The file of the store exceeds a power of two, to which XFS rounds its reservation. */
+  @Test
+  void aVolumeThatIsLessThanHalfFullTakesADefragmentation() throws IOException {
+    ServerProcess server = start(1, 800);
+    write(server, new BulkData("/a/", 8_400, 0, 32_000, 0));
+    try (EtcdClient client = new EtcdClient(server.endpoint())) {
+      client.call(EtcdClient.DEFRAGMENT, DefragmentRequest.getDefaultInstance());
+    }
   }
 
   private static TestCall watchQuietKey(ManagedChannel channel) {

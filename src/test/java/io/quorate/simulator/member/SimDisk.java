@@ -69,6 +69,7 @@ public final class SimDisk implements AutoCloseable {
   private final World world;
   private final Path dir;
   private Room room = Room.AMPLE;
+  private long sizeBytes;
 
   SimDisk(World world) {
     this.world = world;
@@ -119,8 +120,19 @@ public final class SimDisk implements AutoCloseable {
     return room == Room.FULL;
   }
 
-  Volume volume() {
-    return room.volume;
+  /** Makes this a volume of {@code bytes} that the files of the store fill; 0 ends that. */
+  public void setSize(long bytes) {
+    sizeBytes = bytes;
+  }
+
+  public Volume volume() {
+    if (sizeBytes == 0) {
+      return room.volume;
+    }
+    try (Stream<Path> files = assertDoesNotThrow(() -> Files.walk(store))) {
+      long used = files.filter(Files::isRegularFile).mapToLong(it -> it.toFile().length()).sum();
+      return new Volume(sizeBytes, Math.max(0, sizeBytes - used));
+    }
   }
 
   /** The duration of the next write. */

@@ -10,6 +10,7 @@ import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -19,6 +20,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -94,9 +96,22 @@ abstract class BackupFixture {
     void save(Path file) throws IOException;
   }
 
+  /** Saves to a file of its own, and passes its content on. */
+  BaseSaver.Snapshots through(Saving saving) {
+    return (to, onData) -> {
+      Path file = temp.resolve("saved-" + UUID.randomUUID());
+      try {
+        saving.save(file);
+        Files.copy(file, Channels.newOutputStream(to));
+      } finally {
+        Files.deleteIfExists(file);
+      }
+    };
+  }
+
   Backup backup(Saving saving, Clock clock) throws IOException {
     ClusterHistory cluster = new ClusterHistory(() -> client, temp);
-    BaseSaver.Snapshots snapshots = (file, onData) -> saving.save(file);
+    BaseSaver.Snapshots snapshots = through(saving);
     return new Backup(
         files(),
         cluster,

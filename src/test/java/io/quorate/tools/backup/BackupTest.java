@@ -215,7 +215,7 @@ class BackupTest extends BackupFixture {
     Map<Instant, Long> moments = new TreeMap<>();
     BaseSaver.Snapshots slow =
         (file, onData) -> {
-          save(file);
+          through(this::save).save(file, onData);
           onData.run();
           if (changesUsers) {
             client.auth().addRole("during").toCompletableFuture().join();

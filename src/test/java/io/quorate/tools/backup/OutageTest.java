@@ -55,7 +55,7 @@ class OutageTest extends BackupFixture {
           }
         };
     ClusterHistory cluster = new ClusterHistory(clients, temp);
-    BaseSaver saver = new BaseSaver(cluster, (file, onData) -> saving.save(file), temp);
+    BaseSaver saver = new BaseSaver(cluster, through(saving), temp);
     return new Backup(files(), cluster, saver, Duration.ofHours(1), Clock.systemUTC(), note -> {});
   }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
+import io.quorate.storage.values.Secrets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,13 +73,13 @@ class ValuesTest {
         "C:\\dir \"日本\" 🙂"
       })
   void leavesOtherTextAsItIs(String text) {
-    assertThat(decode(text)).isEqualTo(new Decoded(Format.TEXT, "text", text, false, false));
+    assertThat(decode(text)).isEqualTo(new Decoded(Format.TEXT, "text", text, false));
   }
 
   @Test
   void recognizesYaml() {
     String yaml = "# settings\nport: 80\n\nhosts:\n- a\n- b:\n    c: d\n";
-    assertThat(decode(yaml)).isEqualTo(new Decoded(Format.YAML, "YAML", yaml, false, false));
+    assertThat(decode(yaml)).isEqualTo(new Decoded(Format.YAML, "YAML", yaml, false));
   }
 
   @Test
@@ -122,15 +123,16 @@ class ValuesTest {
                 Format.ENCRYPTED,
                 "encrypted by kms v2 with vault\\x1b",
                 "encrypted:\n  key: \"vault\\x1b\"\n  provider: kms v2",
-                false,
                 false));
   }
 
   @Test
-  void knowsASecretInJsonInEveryFormat() {
+  void knowsASecretInJson() {
     Bytes secret = Bytes.utf8("{\"data\":{},\"kind\":\"Secret\",\"apiVersion\":\"v1\"}");
-    assertThat(Format.values()).allMatch(format -> Values.decode(secret, format).isSecret());
-    assertThat(decode("{\"apiVersion\":\"v1\",\"ref\":{\"kind\":\"Secret\"}}").isSecret())
+    assertThat(Secrets.isSecret(Bytes.EMPTY, secret)).isTrue();
+    assertThat(
+            Secrets.isSecret(
+                Bytes.EMPTY, Bytes.utf8("{\"apiVersion\":\"v1\",\"ref\":{\"kind\":\"Secret\"}}")))
         .isFalse();
   }
 

@@ -47,13 +47,20 @@ final class InspectResponses {
   private final long compacted;
   private final Map<Long, Long> times = new HashMap<>();
   private final UndoHistory history;
+  private final boolean needsRoot;
   private @Nullable UndoView outline;
 
   /**
    * @param revisions those that were read from {@code view}, whose times are needed
+   * @param needsRoot whether the client may not read the undo history
    */
   InspectResponses(
-      ResponseHeader header, StoreView view, Stream<Long> revisions, UndoHistory history) {
+      ResponseHeader header,
+      StoreView view,
+      Stream<Long> revisions,
+      UndoHistory history,
+      boolean needsRoot) {
+    this.needsRoot = needsRoot;
     this.header = header;
     this.compacted = Math.max(0, view.compacted());
     this.history = history;
@@ -91,6 +98,10 @@ final class InspectResponses {
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(header);
     page.items().forEach(item -> response.addKeys(dated(Objects.requireNonNull(item.pair()))));
     return response.setNext(string(page.next())).setScanned(page.scanned()).build();
+  }
+
+  HistoryResponse history(KeyHistory page, UndoView undo, KeyRange key) {
+    return history(page).setReach(reach(undo, 0, key).setNeedsRoot(needsRoot)).build();
   }
 
   HistoryResponse.Builder history(KeyHistory page) {
@@ -144,7 +155,7 @@ final class InspectResponses {
     stored.forEach(search::add);
     RevisionAtResponse.Builder response = RevisionAtResponse.newBuilder().setHeader(header);
     if (request.getWithUndo()) {
-      response.setReach(reach(undo, 0));
+      response.setReach(reach(undo, 0).setNeedsRoot(needsRoot));
     }
     return response
         .setRevision(search.revision(header.getRevision()))

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.KeyHistory;
 import io.quorate.core.mvcc.KeyListing;
@@ -17,6 +18,7 @@ import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.AccessCheck;
 import io.quorate.core.undo.DeletionPage;
 import io.quorate.core.undo.PastListing;
 import io.quorate.core.undo.PastRange;
@@ -33,6 +35,7 @@ import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.DeletionsResponse;
+import io.quorate.proto.own.EraseRequest;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.Inspect;
@@ -56,12 +59,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Quorate's own service for looking into the store. Its listings have the rights and the memory
- * budget of ranges. Usage, Top and Purge need root, which {@code AccessInterceptor} checks.
+ * budget of ranges. Usage, Top, Purge and Erase need root, which {@code AccessInterceptor} checks.
+ * So does the undo history, since permissions may have changed since its values were current.
  */
 public final class InspectService implements Inspect {
   private static final int PAGE_ITEMS_DEFAULT = 1000;
@@ -174,10 +179,7 @@ public final class InspectService implements Inspect {
               undo -> {
                 KeyHistory all =
                     PastListing.history(keys.from(), at, withValues, limits, page, undo);
-                return responses
-                    .history(all)
-                    .setReach(InspectResponses.reach(undo, 0, keys))
-                    .build();
+                return responses.history(all, undo, keys);
               });
         });
   }
@@ -189,6 +191,11 @@ public final class InspectService implements Inspect {
         keys,
         view -> {
           long at = revision(request.getRevision(), view);
+          if (at < view.compacted() && needsRoot(view)) {
+            throw new EtcdException(
+                EtcdError.Code.PERMISSION_DENIED,
+                EtcdError.PERMISSION_DENIED.text() + ": compacted revisions need the root role");
+          }
           PastRange range =
               new PastRange(
                   keys,
@@ -238,15 +245,23 @@ public final class InspectService implements Inspect {
 
   @Override
   public CompletionStage<PurgeResponse> purge(PurgeRequest request) {
+    return purge(node.undo()::purge);
+  }
+
+  private CompletionStage<PurgeResponse> purge(LongFunction<CompletionStage<Long>> upTo) {
     return read(
         node.readAccess(call.context().holder()),
         view -> {
           PurgeResponse.Builder response =
               PurgeResponse.newBuilder().setHeader(header(view.revision()));
-          return node.undo()
-              .purge(view.compacted())
-              .thenApply(size -> response.setBytes(size).build());
+          return upTo.apply(view.compacted()).thenApply(size -> response.setBytes(size).build());
         });
+  }
+
+  @Override
+  public CompletionStage<PurgeResponse> erase(EraseRequest request) {
+    KeyRange keys = keys(request.getKey(), request.getRangeEnd());
+    return purge(compacted -> node.undo().erase(compacted, keys));
   }
 
   @Override
@@ -325,7 +340,17 @@ public final class InspectService implements Inspect {
 
   /** Completes a read after {@code view} is closed, so {@code rest} must not use that. */
   private <T> CompletionStage<T> withUndo(StoreView view, Function<UndoView, T> rest) {
-    return node.undo().read(view.compacted(), rest);
+    return needsRoot(view)
+        ? now(rest.apply(new UndoView(List.of(), view.compacted(), List.of())))
+        : node.undo().read(view.compacted(), rest);
+  }
+
+  private boolean needsRoot(StoreView view) {
+    if (view.compacted() <= 0 || !shared.authenticator().isOn()) {
+      return false;
+    }
+    AccessCheck access = shared.authenticator().access(call.context());
+    return !access.auth().isRoot(access.client());
   }
 
   private static <T> CompletionStage<T> now(T response) {
@@ -333,7 +358,8 @@ public final class InspectService implements Inspect {
   }
 
   private InspectResponses responses(StoreView view, Stream<Long> revisions) {
-    return new InspectResponses(header(view.revision()), view, revisions, node.undo());
+    return new InspectResponses(
+        header(view.revision()), view, revisions, node.undo(), needsRoot(view));
   }
 
   /** Matches no key if {@code prefix} is empty. */

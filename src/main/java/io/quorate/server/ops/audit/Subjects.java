@@ -46,6 +46,7 @@ import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.EraseRequest;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.PastRequest;
 import io.quorate.proto.own.SearchRequest;
@@ -130,6 +131,9 @@ final class Subjects {
           operation(
               PastRequest.parser(), r -> Operation.read("range", r.getKey(), r.getRangeEnd()));
       case DELETIONS -> read(DeletionsRequest.parser(), "deletions", DeletionsRequest::getKey);
+      case ERASE ->
+          operation(
+              EraseRequest.parser(), r -> Operation.read("erase", r.getKey(), r.getRangeEnd()));
       case USAGE -> read(UsageRequest.parser(), "usage", UsageRequest::getPrefix);
       default -> ofCluster(rpc);
     };

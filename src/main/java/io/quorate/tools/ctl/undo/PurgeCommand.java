@@ -2,15 +2,21 @@ package io.quorate.tools.ctl.undo;
 
 import static io.quorate.client.wire.RpcMethod.Idempotency.ANY_ENDPOINT;
 
+import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
+import io.quorate.base.RawText;
+import io.quorate.client.Interval;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.proto.own.EraseRequest;
 import io.quorate.proto.own.PurgeRequest;
 import io.quorate.proto.own.PurgeResponse;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
+import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
@@ -22,18 +28,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code undo purge}: deletes the undo history of each member. */
+/** {@code undo purge}: deletes the undo history of each member, or erases some keys from it. */
 final class PurgeCommand {
   private PurgeCommand() {}
 
   static Command command() {
     return Command.of(
-        "purge", "Deletes the compacted revisions that the members keep", PurgeCommand::purge);
+            "purge [options] [key]",
+            "Deletes the compacted revisions that the members keep, or only the values of a key",
+            PurgeCommand::purge,
+            Flag.isSet("prefix", "erase the values of all keys with this prefix"))
+        .withKeys();
   }
 
   private static void purge(Session session, List<String> arguments) {
-    if (!arguments.isEmpty()) {
-      throw CommandException.badArguments("undo purge takes no arguments");
+    boolean isPrefix = session.flags().isSet("prefix");
+    if (arguments.size() > 1 || (isPrefix && arguments.isEmpty()) || arguments.contains("")) {
+      throw CommandException.badArguments(
+          "undo purge takes one key, one key and --prefix, or nothing");
     }
     Connection connection = session.connect();
     MemberListResponse members = connection.members();
@@ -56,10 +68,15 @@ final class PurgeCommand {
         } else if (left.containsKey(answer.getHeader().getMemberId())) {
           PurgeResponse done =
               connection.await(
-                  channel.call(
-                      RpcMethods.PURGE.with(ANY_ENDPOINT),
-                      PurgeRequest.getDefaultInstance(),
-                      it -> it),
+                  arguments.isEmpty()
+                      ? channel.call(
+                          RpcMethods.PURGE.with(ANY_ENDPOINT),
+                          PurgeRequest.getDefaultInstance(),
+                          it -> it)
+                      : channel.call(
+                          RpcMethods.ERASE.with(ANY_ENDPOINT),
+                          erasure(arguments.getFirst(), isPrefix),
+                          it -> it),
                   Connection.FOREVER);
           left.remove(done.getHeader().getMemberId());
           session
@@ -81,5 +98,14 @@ final class PurgeCommand {
     throw new CommandException(
         Exit.ERROR,
         "not purged on " + String.join(", ", left.values()) + String.join("", failures));
+  }
+
+  private static EraseRequest erasure(String typed, boolean isPrefix) {
+    Bytes key = Bytes.wrap(RawText.bytes(typed));
+    Interval keys = isPrefix ? Interval.prefix(key) : Interval.of(key);
+    return EraseRequest.newBuilder()
+        .setKey(ByteString.copyFrom(keys.key().unsafeArray()))
+        .setRangeEnd(ByteString.copyFrom(keys.end().unsafeArray()))
+        .build();
   }
 }

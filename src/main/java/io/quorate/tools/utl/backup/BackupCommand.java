@@ -18,6 +18,7 @@ import io.quorate.tools.utl.flags.MemberFlags;
 import io.quorate.tools.utl.flags.TimeSpan;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -211,11 +212,12 @@ public final class BackupCommand implements Callable<Integer> {
             .formatted(part.revision(), part.clusterText(), part.name()));
   }
 
-  private void save(Client client, long total, Path file, Runnable onData) throws BackupException {
+  private void save(Client client, long total, FileChannel file, Runnable onData)
+      throws BackupException {
     Room.check(target.workDir(), total, "the snapshot for a base");
     bar().begin("saving a snapshot");
     try {
-      SnapshotSave.save(
+      SnapshotSave.fetch(
           client.maintenance().nativeSnapshot(),
           file,
           member.timeout(),

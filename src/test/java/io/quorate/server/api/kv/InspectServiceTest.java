@@ -16,6 +16,7 @@ import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.DeletionsRequest;
+import io.quorate.proto.own.EraseRequest;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.Inspect;
@@ -55,6 +56,8 @@ class InspectServiceTest {
           DeletionsRequest.class,
           "Purge",
           PurgeRequest.class,
+          "Erase",
+          EraseRequest.class,
           "Usage",
           UsageRequest.class,
           "Top",
@@ -228,15 +231,32 @@ class InspectServiceTest {
     assertThat(refusal(app, "History", "key: '/ab/secret' revision: 99")).isEqualTo(DENIED);
     member.call(root, "KV/Compact", GrpcMethods.request("Compact", "revision: 7"));
     for (String method : List.of("Past", "Deletions")) {
-      assertThat(refusal(app, method, "key: '/app/' range_end: '/app0' revision: 3")).isEmpty();
+      assertThat(refusal(app, method, "key: '/app/' range_end: '/app0' revision: 7")).isEmpty();
       assertThat(refusal(app, method, "key: '/app/' range_end: '/b' revision: 3"))
           .isEqualTo(DENIED);
     }
+    String history = "key: '/app/Name' with_undo: true";
+    String deletions = "key: '/app/Name' revision: 3 values_prefix: '/'";
+    assertThat(HistoryResponse.parseFrom(call(all, "History", history).only()).toString())
+        .contains("four", "needs_root: true")
+        .doesNotContain("one", "three");
+    assertThat(text(all, "Deletions", deletions)).doesNotContain("one");
+    assertThat(refusal(all, "Past", "key: '/app/Name' revision: 2")).endsWith("need the root role");
+    assertThat(text(root, "History", history)).contains("one", "three");
+    assertThat(text(root, "Deletions", deletions)).contains("one");
+    assertThat(text(root, "Past", "key: '/app/Name' revision: 2")).contains("one");
+    assertThat(refusal(all, "Erase", "key: '/app/Name'")).isEqualTo(DENIED);
+    assertThat(refusal(root, "Erase", "key: '/app/Name'")).isEmpty();
+    assertThat(text(root, "History", history)).contains("four").doesNotContain("one", "three");
     for (String method : List.of("Usage", "Top", "Purge")) {
       assertThat(refusal(root, method, "")).isEmpty();
       assertThat(refusal(all, method, "")).isEqualTo(DENIED);
       assertThat(refusal(NOBODY, method, "")).isEqualTo(EtcdError.USER_EMPTY.text());
     }
+  }
+
+  private String text(String token, String method, String request) throws IOException {
+    return new String(call(token, method, request).only(), StandardCharsets.ISO_8859_1);
   }
 
   /** The member of the test reports the limit as its window. */

@@ -1,4 +1,4 @@
-package io.quorate.tools.values;
+package io.quorate.storage.values;
 
 import io.quorate.base.ByteReader;
 import io.quorate.base.Bytes;
@@ -12,8 +12,12 @@ import java.util.zip.Inflater;
  * The frame in which Kubernetes 1.38 stores a compressed object (KEP-6264): the magic, one byte for
  * the algorithm, a little-endian CRC-32C of all other bytes, and the body.
  */
-final class CompressedObject {
-  static final Bytes MAGIC = Bytes.utf8("\0k8s");
+public final class CompressedObject {
+  /** How a frame begins. */
+  public static final Bytes MAGIC = Bytes.utf8("\0k8s");
+
+  /** The largest object that is inflated, in bytes. */
+  public static final int OBJECT_BYTES_MAX = 4 * 1024 * 1024;
 
   /** The body is the object. */
   private static final int STORED = 0;
@@ -28,9 +32,9 @@ final class CompressedObject {
 
   /**
    * The object in {@code value}; the value itself if it is not a frame, is damaged, has an unknown
-   * algorithm, or would exceed {@link Values#VALUE_BYTES_MAX}.
+   * algorithm, or would exceed {@link #OBJECT_BYTES_MAX}.
    */
-  static Bytes unwrap(Bytes value) {
+  public static Bytes unwrap(Bytes value) {
     if (!value.startsWith(MAGIC) || value.size() < BODY_AT || !isIntact(value.unsafeArray())) {
       return value;
     }
@@ -56,7 +60,7 @@ final class CompressedObject {
 
   private static Bytes inflate(Bytes body) throws DataFormatException {
     int size = new ByteReader(body).getVarInt();
-    if (size > Values.VALUE_BYTES_MAX) {
+    if (size > OBJECT_BYTES_MAX) {
       throw new DataFormatException("too large");
     }
     int streamAt = 1;

@@ -1,0 +1,57 @@
+package io.quorate.node.undo;
+
+import io.quorate.base.Bytes;
+import io.quorate.base.Encryption;
+import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.undo.Retired;
+import io.quorate.core.undo.UndoView;
+import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.undo.UndoDirectory;
+import io.quorate.storage.values.Secrets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a defragmentation erases from the undo history: the secrets that Kubernetes has not
+ * encrypted, and the earlier forms of objects that were encrypted anew during a gap. Blocks.
+ */
+public final class SecretErasure {
+  private SecretErasure() {}
+
+  /** Erases them beside the {@code store} in {@code storeDir}, which no member uses. */
+  public static void run(Path storeDir, long cluster, LmdbStore store) throws IOException {
+    long compacted = store.meta() == null ? 0 : Objects.requireNonNull(store.meta()).compacted();
+    UndoDirectory directory =
+        new UndoDirectory(storeDir.resolve(UndoHistory.DIRECTORY), cluster, () -> {});
+    directory.load(compacted);
+    run(directory, store, compacted);
+  }
+
+  static void run(UndoDirectory directory, LmdbStore store, long compacted) throws IOException {
+    List<UndoView.Gap> gaps = new UndoView(directory.files(), compacted, List.of()).gapsAfter(0);
+    long unseen = gaps.isEmpty() ? 0 : gaps.getLast().last();
+    directory.erase(
+        KeyRange.prefix(Bytes.EMPTY),
+        entry -> isPlainSecret(entry) || (entry.until() <= unseen && isReencrypted(entry, store)));
+  }
+
+  private static boolean isPlainSecret(Retired entry) {
+    Bytes value = entry.value().get();
+    return Encryption.of(value).isEmpty() && Secrets.isSecret(entry.key(), value);
+  }
+
+  private static boolean isReencrypted(Retired entry, LmdbStore store) {
+    try (DiskView view = store.openView()) {
+      RevisionRow now = view.newest(entry.key(), false);
+      return now != null
+          && now.kv().createRevision() == entry.kv().createRevision()
+          && Encryption.of(view.valueStart(now.revision(), Encryption.PREFIX_BYTES_MAX))
+              .filter(current -> current.differsFromThatOf(entry.value().get()))
+              .isPresent();
+    }
+  }
+}
