@@ -414,7 +414,9 @@ final class Layers {
                   "node.etcdformat.bbolt",
                   "node.datadir",
                   "node.commands")),
-          Map.entry("node.takeover", with(BELOW_NODE, "node", "node.datadir", "node.etcdformat")),
+          Map.entry(
+              "node.takeover",
+              with(BELOW_NODE, "net.sockets", "node", "node.datadir", "node.etcdformat")),
           // The files of stopped members.
           Map.entry(
               "tools.offline",

@@ -46,15 +46,8 @@ public final class SmallVolume implements AutoCloseable {
 
   /** Returns a command that runs {@code command} in the namespace. */
   public List<String> enter(List<String> command) {
-    return Stream.concat(
-            Stream.of(
-                "nsenter",
-                IS_IMAGE ? "-m" : "-Um",
-                "--preserve-credentials",
-                "-t",
-                "" + namespace.pid()),
-            command.stream())
-        .toList();
+    String flags = (IS_IMAGE ? "" : "-U ") + "-m --preserve-credentials -t " + namespace.pid();
+    return Stream.concat(Stream.of(("nsenter " + flags).split(" ")), command.stream()).toList();
   }
 
   @Override

@@ -102,7 +102,8 @@ class DeletionsTest {
   private void putEncrypted(String path, int size) {
     byte[] bytes = new byte[size];
     random.nextBytes(bytes);
-    client.put(Bytes.utf8(ROOT + path), Bytes.utf8("k8s:enc:").concat(Bytes.wrap(bytes)));
+    client.put(
+        Bytes.utf8(ROOT + path), Bytes.utf8("k8s:enc:aescbc:v1:key1:").concat(Bytes.wrap(bytes)));
   }
 
   private Bytes remember(String path) {

@@ -59,6 +59,9 @@ class ChartRenderingIT {
         leaves(Helm.objects(helm.run("kubectl", "kustomize", overlay.toString())));
     // Each release has its own job.
     expected.replaceAll((path, value) -> value.equals("quorate-etcd") ? value + "-quorate" : value);
+    // The job of the chart logs in with a password, so it needs no certificate of its own.
+    expected.keySet().removeIf(path -> path.startsWith("Certificate/quorate-backup-tls."));
+    expected.replaceAll((path, value) -> value.replace("backup-tls", "user-tls"));
     String values =
         "persistence.size=16Gi,quotaBackendBytes=4026531840,tls.mode=certManager,"
             + "backup.enabled=true,metrics.enabled=true,replicaCount=";
