@@ -175,6 +175,7 @@ class WatchHubModelTest {
       HistoryRead read = hub.nextRead();
       if (read != null) {
         reading.add(read);
+        assertThat(reading).hasSizeLessThanOrEqualTo(2);
       }
     }
 
@@ -243,7 +244,8 @@ class WatchHubModelTest {
       assertThat(model.got.stream().map(Event::kv).toList())
           .isEqualTo(expected.stream().map(Event::kv).toList());
       for (int i = 0; i < expected.size() && model.request.options().prevKv(); i++) {
-        if (expected.get(i).revision() > history.compacted) {
+        // A compaction may have removed the previous value, but never changes it.
+        if (expected.get(i).revision() > history.compacted || model.got.get(i).prevKv() != null) {
           assertThat(model.got.get(i).prevKv()).isEqualTo(expected.get(i).prevKv());
         }
       }
