@@ -57,8 +57,8 @@ persistence:
   storageClass: ""
 
 # 0 for a quarter of persistence.size less 480 MiB; see docs/operate/sizing.md#disk.
-# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that. So it is
-# on any volume whose earlier quota the chart cannot look up, as under Argo CD.
+# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that.
+# Under Argo CD, the default is at least 4 GiB on any volume.
 quotaBackendBytes: 0
 autoCompactionMode: periodic
 autoCompactionRetention: 1h

@@ -109,7 +109,7 @@ data but that quota is unknown, the 4 GiB that chart 0.1.0 gave every volume.
 {{- .Values.quotaBackendBytes | default (mul $quota 1048576 | max $present) | int64 -}}
 {{- end -}}
 
-{{/* A line for each size that cannot work. Chart 0.1.0 took any, so none is refused. */}}
+{{/* A line for each size that cannot work. */}}
 {{- define "quorate.warnings" -}}
 {{- $limit := include "quorate.memoryLimit" . | int64 }}
 {{- $heap := include "quorate.heap" . }}
@@ -319,7 +319,7 @@ volumes:
 The metadata of a secret that is created once. Takes the context and the name.
 
 With a cluster, it is rendered only if it is missing, and as a hook, which no upgrade, rollback or
-uninstall touches. Without one, a rendering with renderOnce or of chart 0.1.0 has new contents,
+uninstall touches. Without one, a rendering with renderOnce has new contents,
 which the API server has to refuse.
 */}}
 {{- define "quorate.secretOnce" -}}

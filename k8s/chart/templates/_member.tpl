@@ -8,7 +8,7 @@ depends on replicaCount, so that scaling restarts no member.
 {{- $tls := ne .Values.tls.mode "none" -}}
 {{- $selector := include "quorate.selector" . | fromYaml -}}
 {{- $retention := .Values.autoCompactionRetention -}}
-{{- $start := .Values.startFromSnapshot | default dict -}}
+{{- $start := .Values.startFromSnapshot -}}
 metadata:
   labels: {{ merge (dict "app.kubernetes.io/instance" .Release.Name) $selector (.Values.podLabels | default dict) (.Values.commonLabels | default dict) | toJson }}
   {{- with .Values.podAnnotations }}

@@ -3,9 +3,9 @@
 {{- $tls := ne .Values.tls.mode "none" }}
 {{- $backup := .Values.backup }}
 {{- $secret := $backup.existingSecret | default (print $name "-backup") | quote }}
-{{- $recovery := .Values.disasterRecovery | default dict }}
-{{- $cronjob := $recovery.enabled | default false | ternary ($recovery.cronjob | default dict) dict }}
-{{- $pvc := $recovery.pvc | default dict }}
+{{- $recovery := .Values.disasterRecovery }}
+{{- $cronjob := $recovery.enabled | ternary $recovery.cronjob dict }}
+{{- $pvc := $recovery.pvc }}
 {{- $claim := $pvc.existingClaim | default (print $name "-backup") }}
 {{- if and $recovery.enabled (not $pvc.existingClaim) }}
 apiVersion: v1
@@ -94,8 +94,7 @@ spec:
               env:
                 {{- trim . | nindent 16 }}
               {{- end }}
-              {{- /* The values of earlier releases have none. */}}
-              resources: {{ $backup.resources | default (fromYaml "{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 1Gi}}") | toJson }}
+              resources: {{ $backup.resources | toJson }}
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
                 {{- if $recovery.enabled }}
@@ -132,7 +131,7 @@ spec:
 
 {{- define "quorate.backupFlags" -}}
 {{- $backup := .Values.backup }}
-{{- $recovery := .Values.disasterRecovery | default dict }}
+{{- $recovery := .Values.disasterRecovery }}
 {{- if $recovery.enabled }}
 - --target=/snapshots
 {{- else }}
@@ -146,8 +145,8 @@ spec:
 {{- end }}
 - --encryption-key-file=/etc/quorate/backup/key
 {{- end }}
-- --keep={{ and $recovery.enabled ($recovery.cronjob).snapshotHistoryLimit | default $backup.keep | int64 }}
-{{- /* The number 0 is a setting; the values of earlier releases have none. */}}
+- --keep={{ and $recovery.enabled $recovery.cronjob.snapshotHistoryLimit | default $backup.keep | int64 }}
+{{- /* The number 0 is a setting. */}}
 {{- with list $backup.keepFor | join "" }}
 - --keep-for={{ . }}
 {{- end }}

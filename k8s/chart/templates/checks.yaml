@@ -37,7 +37,7 @@
 {{- end }}
 {{- end }}
 
-{{- if and .Values.backup.enabled (.Values.disasterRecovery).enabled }}
+{{- if and .Values.backup.enabled .Values.disasterRecovery.enabled }}
 {{- fail "set either backup.enabled, for a bucket, or disasterRecovery.enabled, for a volume" }}
 {{- end }}
 

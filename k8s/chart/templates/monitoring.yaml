@@ -35,7 +35,7 @@ metadata:
 spec:
   groups:
     {{- range required "files/alerts.yml has no rules" (fromYaml $rules).groups }}
-    {{- if or (eq .name "quorate") (and (eq .name "quorate-backup-job") (or $.Values.backup.enabled ($.Values.disasterRecovery).enabled)) }}
+    {{- if or (eq .name "quorate") (and (eq .name "quorate-backup-job") (or $.Values.backup.enabled $.Values.disasterRecovery.enabled)) }}
     {{- list . | toYaml | nindent 4 }}
     {{- end }}
     {{- end }}

@@ -5,50 +5,21 @@ package io.quorate.base;
  * says what each has changed. A released version keeps its layout and its meaning forever.
  *
  * <p>A program reads every version up to the latest one here. A later one is refused before
- * anything is changed. So a new version of any of them needs a new one of the data directory as
- * well, which a member raises before it writes the new layout for the first time: until then, an
- * earlier release can take the directory back.
+ * anything is changed, so a new version in the log or the store needs a new {@link ClusterFormat}.
  */
 public final class FormatVersions {
-  /** Everything below {@code member}, as its identity file says: a new directory. */
-  public static final int DATA_DIR = 1;
-
-  /**
-   * A data directory whose log has users, logins, a cluster version, more than one learner at a
-   * time, or a membership that was forced.
-   */
-  public static final int DATA_DIR_WITH_USERS = 2;
-
-  /** A data directory whose log has entries that name their requester, or an incarnation. */
-  public static final int DATA_DIR_WITH_REQUESTERS = 3;
-
-  /** A data directory whose log has times. */
-  public static final int DATA_DIR_WITH_TIMES = 4;
-
-  /**
-   * A data directory whose store has values in pieces. Members report that they read it, but only
-   * the store records it, so that a defragmentation restores the way back.
-   */
-  public static final int DATA_DIR_WITH_PIECES = 5;
-
-  /** The latest version of the data directory. */
-  public static final int DATA_DIR_LATEST = DATA_DIR_WITH_PIECES;
-
   /** The metadata of a store. */
   public static final int STORE = 2;
 
-  /** The metadata of a store with users, which earlier releases would open to everybody. */
+  /** The metadata of a store with users. */
   public static final int STORE_WITH_USERS = 3;
 
-  /**
-   * The metadata of a store that has rows of an unfinished transaction, which earlier releases
-   * would take for applied. Only the checkpoints in the middle of a large entry have this version.
-   */
+  /** The metadata of a store that has rows of an unfinished transaction. */
   public static final int STORE_UNFINISHED = 4;
 
   /**
-   * The metadata of a store with times, to which earlier releases would add revisions without one.
-   * Its last byte says whether a transaction is unfinished.
+   * The metadata of a store that may have times. Its last byte says whether a transaction is
+   * unfinished.
    */
   public static final int STORE_WITH_TIMES = 5;
 
@@ -82,11 +53,8 @@ public final class FormatVersions {
   /** A part of a backup that begins with fingerprints, users and roles. */
   public static final int BACKUP_WITH_HEAD = 2;
 
-  /** The retention policy in a backup target. Earlier releases ignore this file. */
+  /** The retention policy in a backup target. */
   public static final int BACKUP_RETENTION = 1;
-
-  /** The evidence for the policy of a backup target without one. Earlier releases ignore it. */
-  public static final int BACKUP_PENDING = 1;
 
   /** The users and roles in a backup. */
   public static final int AUTH_STATE = 1;
@@ -94,23 +62,14 @@ public final class FormatVersions {
   /** The record of a quarantine. */
   public static final int QUARANTINE = 1;
 
-  /** A file of the undo history. Earlier releases ignore these files. */
+  /** A file of the undo history. */
   public static final int UNDO = 1;
 
-  /** An undo file with evictions. 0.3.0 deletes it and reports a gap, so it can still start. */
+  /** An undo file with evictions. */
   public static final int UNDO_WITH_EVICTIONS = 2;
 
   /** The status of a member that takes over from etcd, in its directory and between members. */
   public static final int TAKEOVER = 1;
-
-  /**
-   * The first release of Quorate that reads all of these but pieces. Data directories and stores in
-   * a later version than the first name it, so that an earlier release can say which one to start.
-   */
-  public static final String READER = "0.2.0";
-
-  /** The first release that reads {@link #STORE_WITH_PIECES}. */
-  public static final String PIECES_READER = "0.6.0";
 
   private static final String TOO_NEW_TEXT = ", but this version only knows formats up to ";
 

@@ -21,6 +21,6 @@ final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return HistoryCheck.check(HistoryCheck.historyFile(run), false, spec.commandLine().getOut());
+    return RunReview.check(RunReview.historyFile(run), false, spec.commandLine().getOut());
   }
 }

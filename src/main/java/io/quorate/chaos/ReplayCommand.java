@@ -33,7 +33,7 @@ final class ReplayCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Path file = HistoryCheck.historyFile(run);
+    Path file = RunReview.historyFile(run);
     Fact.Run begun =
         HistoryFile.read(file).of(Fact.Run.class).stream()
             .findFirst()

@@ -21,6 +21,6 @@ final class ReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    return HistoryCheck.check(HistoryCheck.historyFile(run), true, spec.commandLine().getOut());
+    return RunReview.check(RunReview.historyFile(run), true, spec.commandLine().getOut());
   }
 }

@@ -157,7 +157,7 @@ final class RunCommand implements Callable<Integer> {
     Runtime.getRuntime().addShutdownHook(hook);
     log("seed " + seed + ", " + run.historyFile());
     run.execute();
-    return HistoryCheck.check(run.historyFile(), true, spec.commandLine().getOut());
+    return RunReview.check(run.historyFile(), true, spec.commandLine().getOut());
   }
 
   private Target target() {

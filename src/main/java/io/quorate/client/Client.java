@@ -139,7 +139,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<Optional<KeyValue>> get(Bytes key) {
     return channel.call(
         RpcMethods.RANGE,
-        EtcdRequests.range(namespace.add(Range.of(key))),
+        EtcdRequests.range(namespace.prefixed(Range.of(key))),
         response ->
             response.getKvsCount() == 0
                 ? Optional.empty()
@@ -155,7 +155,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<RangeResult> range(Range range) {
     return channel.call(
         Pager.method(range),
-        EtcdRequests.range(namespace.add(range)),
+        EtcdRequests.range(namespace.prefixed(range)),
         namespace.removing(EtcdResponses::range));
   }
 
@@ -165,7 +165,7 @@ public final class Client implements AutoCloseable {
    * fails with {@link ClientException.Compacted}. Each subscriber starts its own read.
    */
   public Publisher<KeyValue> stream(Range range) {
-    Range stored = namespace.add(range);
+    Range stored = namespace.prefixed(range);
     return namespace.removeFromKeys(
         subscriber -> new RangeSubscription(subscriber, channel, stored).start());
   }
@@ -174,7 +174,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<Long> count(Interval keys) {
     return channel.call(
         RpcMethods.RANGE,
-        EtcdRequests.range(namespace.add(Range.of(keys).only(Range.Parts.COUNT))),
+        EtcdRequests.range(namespace.prefixed(Range.of(keys).only(Range.Parts.COUNT))),
         response -> response.getCount());
   }
 
@@ -192,7 +192,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<PutResult> put(Put put) {
     return channel.call(
         RpcMethods.PUT,
-        EtcdRequests.put(namespace.add(put)),
+        EtcdRequests.put(namespace.prefixed(put)),
         namespace.removing(EtcdResponses::put));
   }
 
@@ -210,7 +210,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<DeleteResult> delete(Delete delete) {
     return channel.call(
         RpcMethods.DELETE,
-        EtcdRequests.delete(namespace.add(delete)),
+        EtcdRequests.delete(namespace.prefixed(delete)),
         namespace.removing(EtcdResponses::delete));
   }
 
@@ -218,7 +218,7 @@ public final class Client implements AutoCloseable {
   public CompletionStage<TxnResult> txn(Txn txn) {
     return channel.call(
         txn.isRead() ? RpcMethods.TXN.with(Idempotency.IDEMPOTENT) : RpcMethods.TXN,
-        EtcdRequests.txn(namespace.add(txn)),
+        EtcdRequests.txn(namespace.prefixed(txn)),
         namespace.removing(EtcdResponses::txn));
   }
 
@@ -261,7 +261,7 @@ public final class Client implements AutoCloseable {
 
   /** As {@link #watch(Watch)}, and tells {@code monitor} whether the watch is up to date. */
   public Publisher<WatchSignal> monitoredWatch(Watch watch, Watch.Monitor monitor) {
-    Watch stored = namespace.add(watch);
+    Watch stored = namespace.prefixed(watch);
     return namespace.removeFromSignals(
         subscriber -> new WatchSubscription(subscriber, channel, stored, monitor).start());
   }

@@ -275,44 +275,6 @@ public final class ClientBuilder {
     return withTls("insecureSkipTlsVerify", settings.tls().withoutVerification());
   }
 
-  /** The same as {@link #caCertificate(Path)}. */
-  public ClientBuilder trusting(Path pem) {
-    return caCertificate(pem);
-  }
-
-  /**
-   * Presents a client certificate.
-   *
-   * @deprecated use {@link #clientCertificate(Path, Path)}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // the client has no annotations of Error Prone
-  public ClientBuilder showing(Path certificate, Path key) {
-    return clientCertificate(certificate, key);
-  }
-
-  /**
-   * Sets the name to verify.
-   *
-   * @deprecated use {@link #serverName}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public ClientBuilder expecting(String name) {
-    return serverName(name);
-  }
-
-  /**
-   * Disables the verification of server certificates.
-   *
-   * @deprecated use {@link #insecureSkipTlsVerify}
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public ClientBuilder trustingEveryone() {
-    return insecureSkipTlsVerify();
-  }
-
   private ClientBuilder trusting(String method, TlsSource<TrustedCas> cas) {
     if (isSet(method)) {
       throw new IllegalArgumentException("cannot use " + method + " twice; pass all CAs at once");

@@ -26,11 +26,11 @@ record Namespace(Bytes prefix) {
 
   // Requests.
 
-  Range add(Range range) {
-    return prefix.isEmpty() ? range : range.over(add(range.keys()));
+  Range prefixed(Range range) {
+    return prefix.isEmpty() ? range : range.over(prefixed(range.keys()));
   }
 
-  Put add(Put put) {
+  Put prefixed(Put put) {
     if (prefix.isEmpty() || put.key().isEmpty()) {
       return put;
     }
@@ -43,21 +43,23 @@ record Namespace(Bytes prefix) {
         put.keepsLease());
   }
 
-  Delete add(Delete delete) {
-    return prefix.isEmpty() ? delete : new Delete(add(delete.keys()), delete.returnsPrevious());
+  Delete prefixed(Delete delete) {
+    return prefix.isEmpty()
+        ? delete
+        : new Delete(prefixed(delete.keys()), delete.returnsPrevious());
   }
 
-  Txn add(Txn txn) {
+  Txn prefixed(Txn txn) {
     if (prefix.isEmpty()) {
       return txn;
     }
     return new Txn(
-        txn.compares().stream().map(this::add).toList(),
+        txn.compares().stream().map(this::prefixed).toList(),
         txn.then().stream().map(this::addToOp).toList(),
         txn.otherwise().stream().map(this::addToOp).toList());
   }
 
-  Watch add(Watch watch) {
+  Watch prefixed(Watch watch) {
     if (prefix.isEmpty()) {
       return watch;
     }
@@ -65,10 +67,10 @@ record Namespace(Bytes prefix) {
     Interval keys = watch.keys();
     Interval fromKey = new Interval(Interval.from(keys.key()).key(), keys.end());
     return new Watch(
-        add(fromKey), watch.begin(), watch.filter(), watch.returnsPrevious(), watch.quiet());
+        prefixed(fromKey), watch.begin(), watch.filter(), watch.returnsPrevious(), watch.quiet());
   }
 
-  private Interval add(Interval keys) {
+  private Interval prefixed(Interval keys) {
     if (keys.key().isEmpty()) {
       return Interval.of(Bytes.EMPTY);
     }
@@ -80,8 +82,8 @@ record Namespace(Bytes prefix) {
     return new Interval(first, isOpen ? Interval.prefix(prefix).end() : prefix.concat(keys.end()));
   }
 
-  private Compare add(Compare compare) {
-    Interval keys = add(compare.keys());
+  private Compare prefixed(Compare compare) {
+    Interval keys = prefixed(compare.keys());
     return switch (compare) {
       case Compare.OfNumber of -> new Compare.OfNumber(keys, of.field(), of.is(), of.number());
       case Compare.OfValue of -> new Compare.OfValue(keys, of.is(), of.value());
@@ -90,10 +92,10 @@ record Namespace(Bytes prefix) {
 
   private Op addToOp(Op op) {
     return switch (op) {
-      case Range range -> add(range);
-      case Put put -> add(put);
-      case Delete delete -> add(delete);
-      case Txn txn -> add(txn);
+      case Range range -> prefixed(range);
+      case Put put -> prefixed(put);
+      case Delete delete -> prefixed(delete);
+      case Txn txn -> prefixed(txn);
     };
   }
 

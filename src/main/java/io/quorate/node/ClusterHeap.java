@@ -1,12 +1,11 @@
 package io.quorate.node;
 
-import io.quorate.base.Heap;
 import io.quorate.core.auth.AuthHeap;
 import io.quorate.core.auth.AuthState;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapUse;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,16 +15,14 @@ import java.util.function.Supplier;
 public final class ClusterHeap {
   private record Users(AuthState state, long bytes) {}
 
-  private final HeapAccount account;
-  private final LongUnaryOperator smallest;
+  private final LongSupplier smallest;
   private final Supplier<AuthState> auth;
   private volatile Users users = new Users(AuthState.INITIAL, 0);
 
   /**
-   * @param smallest the smallest heap, given that of a member that has not reported its own
+   * @param smallest the smallest heap of all members
    */
-  ClusterHeap(HeapAccount account, LongUnaryOperator smallest, Supplier<AuthState> auth) {
-    this.account = account;
+  ClusterHeap(HeapAccount account, LongSupplier smallest, Supplier<AuthState> auth) {
     this.smallest = smallest;
     this.auth = auth;
     account.track(HeapUse.USERS, this::usersBytes);
@@ -33,16 +30,9 @@ public final class ClusterHeap {
     account.reportLimit(HeapUse.LEASES, this::leasesBytesMax);
   }
 
-  /**
-   * The smallest heap. A member of an earlier release reports none. It counts with the default of
-   * earlier releases, unless the cluster already holds clearly more than that allows.
-   */
+  /** The smallest heap. */
   public long smallestBytes() {
-    long unreported = MemoryLimits.UNREPORTED_HEAP_BYTES;
-    boolean isLarger =
-        account.bytes(HeapUse.LEASES) > MemoryLimits.leasesBytes(unreported) * 3 / 2
-            || account.bytes(HeapUse.USERS) > MemoryLimits.usersBytes(unreported) * 3 / 2;
-    return smallest.applyAsLong(isLarger ? Heap.MAX_BYTES : unreported);
+    return smallest.getAsLong();
   }
 
   /** The limit of all leases. */

@@ -2,6 +2,7 @@ package io.quorate.node;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.quorate.base.ClusterFormat;
 import io.quorate.node.config.Host;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.lease.LeaseActor;
@@ -29,7 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -43,15 +44,14 @@ public final class Node implements MemberFacts {
    *
    * @param proposals observes this member's proposals
    * @param logins observes the logins at all members
-   * @param dataDirVersion makes a version of the data directory durable, as {@link
-   *     io.quorate.node.raft.RaftOwner#raiseDataDir}
+   * @param format raises the stored format to at least the given one, and returns it; blocks
    * @param storeFile see {@link io.quorate.storage.lmdb.LmdbStore#observeFile}
    * @param defragmented deletes other files that have compacted values; may block
    */
   public record Listeners(
       ProposalObserver proposals,
       LoginListener logins,
-      IntConsumer dataDirVersion,
+      UnaryOperator<ClusterFormat> format,
       Consumer<Optional<Path>> storeFile,
       Runnable defragmented) {
     /** Listeners that do nothing. */
@@ -59,7 +59,7 @@ public final class Node implements MemberFacts {
 
     /** Listeners of a member without a data directory, which only tests have. */
     public Listeners(ProposalObserver proposals, LoginListener logins) {
-      this(proposals, logins, version -> {}, file -> {}, () -> {});
+      this(proposals, logins, format -> format, file -> {}, () -> {});
     }
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.node;
 
 import com.typesafe.config.Config;
-import io.quorate.base.FormatVersions;
+import io.quorate.base.ClusterFormat;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
@@ -29,7 +29,6 @@ import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.NodeCluster;
-import io.quorate.node.members.PeerCapabilities;
 import io.quorate.node.members.VersionMonitor;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftActor;
@@ -58,7 +57,6 @@ import io.quorate.node.store.ReaderBudget;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
-import io.quorate.node.threads.RelayPool;
 import io.quorate.node.undo.UndoHistory;
 import io.quorate.node.watch.StoreHistoryReader;
 import io.quorate.node.watch.WatchActor;
@@ -72,7 +70,6 @@ import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
-import io.quorate.storage.lmdb.ValuePieces;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -165,7 +162,7 @@ final class NodeAssembly {
     requests =
         new RaftRequests(
             inFlight, state, reader::isCurrent, this::confirmHistory, actors.raft()::tell, clock);
-    cluster = new NodeCluster(settings, state, threads, requests, metrics);
+    cluster = new NodeCluster(settings, state, threads, requests, metrics, this::raiseFormat);
     clusterHeap = new ClusterHeap(heap, cluster.capabilities()::smallestHeapBytes, state::auth);
     corruption =
         new CorruptionChecker(settings.storeDir(), opened, state, threads, requests, cluster);
@@ -226,6 +223,10 @@ final class NodeAssembly {
       initial.update(StateMachine.authOn(view));
       return initial;
     }
+  }
+
+  private ClusterFormat raiseFormat(ClusterFormat format) {
+    return diskSpace.whenRoom(() -> listeners.format().apply(format));
   }
 
   private KeyReads newKeyReads() {
@@ -289,15 +290,14 @@ final class NodeAssembly {
    * @throws IOException if an address cannot be bound
    */
   void start() throws IOException {
+    cluster.capabilities().recoverFormat();
     disk.observeCommits(metrics::committed);
     disk.observeFile(listeners.storeFile());
-    disk.splitValues(() ->
-        cluster.capabilities().areKnownToRead(FormatVersions.DATA_DIR_WITH_PIECES)
-            ? limits.pieces()
-            : ValuePieces.Rule.NEVER);
+    disk.splitValues(limits.pieces());
     JournalRegistry journals = JournalRegistry.get(Adapter.toClassic(threads.system()));
     journals.observeWrites(metrics::walWritten);
     journals.useSpace(diskSpace);
+    journals.reportTo(threads.progress());
     StoreMeta meta = meta();
     LeaseLimits leases =
         LeaseLimits.of(settings.timing().electionTicks(), settings.timing().tick().toMillis())
@@ -507,10 +507,7 @@ final class NodeAssembly {
   private final class RaftEvents implements RaftOwner, LessorPromotion.Listener {
     @Override
     public long timeToLog() {
-      PeerCapabilities peers = cluster.capabilities();
-      return state.summary().hasTimes() || peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
-          ? peers.agreedSeconds()
-          : RaftOwner.NO_TIMES;
+      return cluster.capabilities().agreedSeconds();
     }
 
     private final LessorPromotion promotion = new LessorPromotion(this);
@@ -571,16 +568,6 @@ final class NodeAssembly {
     @Override
     public void onFailure(Throwable cause) {
       fail(cause);
-    }
-
-    @Override
-    public void raiseDataDir(int version) {
-      DiskSpace.Write<Integer, RuntimeException> write =
-          () -> {
-            listeners.dataDirVersion().accept(version);
-            return version;
-          };
-      RelayPool.runLongTask(() -> diskSpace.whenRoom(write));
     }
   }
 }

@@ -16,7 +16,6 @@ import io.quorate.node.fleet.Fleet;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.pekko.PekkoVersions;
 import io.quorate.platform.time.Clock;
@@ -203,7 +202,7 @@ public final class MemberServer implements RunningMember {
     } else if (node.state().status().applied() != appliedAtCheck) {
       // It replays its log, or catches up.
       appliedAtCheck = node.state().status().applied();
-      LongWork.OF_PROCESS.advance();
+      node.threads().progress().advance();
     }
   }
 

@@ -13,8 +13,8 @@ import io.quorate.node.integrity.RebuildException;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.takeover.DryRun;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
-import io.quorate.platform.log.LongWorkPrinter;
+import io.quorate.platform.log.Progress;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.platform.pekko.ApplicationConf;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.server.Signals.Signal;
@@ -158,20 +158,19 @@ public final class Serve {
     if (config.storage().locksMemory()) {
       MemoryLock.lock();
     }
-    beginStart(config, overrides);
+    Progress progress = new Progress();
+    beginStart(progress, config, overrides);
     try {
-      return serve(config, overrides);
+      return progress.call(() -> serve(config, overrides));
     } finally {
       endStart();
     }
   }
 
-  private void beginStart(ServerConfig config, Config overrides) {
+  private void beginStart(Progress progress, ServerConfig config, Config overrides) {
     monitor =
         new StartMonitor(
-            LongWork.OF_PROCESS,
-            new StartingPorts(config, overrides),
-            serviceManager::extendTimeout);
+            progress, new StartingPorts(config, overrides), serviceManager::extendTimeout);
     monitor.start();
   }
 
@@ -216,11 +215,13 @@ public final class Serve {
   /** A signal ends it at once, since there is nothing to clean up. */
   private ExitStatus dryRun(GivenFlags given) {
     Config overrides = ApplicationConf.load();
+    ProgressBar bar = ProgressBar.inLines(context.err()::println, "checking the takeover");
     CompletableFuture<DryRun> run =
-        Daemons.call("quorate-dry-run", () -> TakeoverStart.dryRun(given, context, overrides));
-    Runnable endProgress = LongWorkPrinter.start(context.err()::println);
+        Daemons.call(
+            "quorate-dry-run",
+            () -> bar.progress().call(() -> TakeoverStart.dryRun(given, context, overrides)));
     Object end = CompletableFuture.anyOf(run, context.stop().toCompletableFuture()).join();
-    endProgress.run();
+    bar.end();
     if (end instanceof Signal) {
       return ExitStatus.exit(1);
     }
@@ -269,7 +270,7 @@ public final class Serve {
         LOG.atWarn().addKeyValue("error", gone.getMessage()).log("server error");
       }
       stop(member, RESTART_STOP_MILLIS_MAX);
-      beginStart(request.config(), request.overrides());
+      beginStart(Progress.current(), request.config(), request.overrides());
       request = restartRequest(request, (Throwable) cause);
     }
   }

@@ -3,7 +3,7 @@ package io.quorate.server;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.node.config.StartException;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.server.ops.http.StartingHealth;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
- * Follows the {@link LongWork} of a member until it is ready, so that neither a probe nor systemd
+ * Follows the {@link Progress} of a member until it is ready, so that neither a probe nor systemd
  * ends a start that is only slow. It logs the progress, extends the service manager's time-out, and
  * answers probes until the member binds its own ports. A short start sees nothing of this.
  *
@@ -25,10 +25,10 @@ final class StartMonitor implements AutoCloseable {
   /** How long work has lasted when the ports open, which takes about a second of CPU time. */
   static final int OPEN_TICKS = 3;
 
-  private static final int LOG_TICKS = 10;
+  private static final int LOG_TICKS = (int) Progress.INTERVAL.dividedBy(TICK);
 
   /** A start is stuck after so long without progress. */
-  static final int STUCK_TICKS = (int) LongWork.STUCK_AFTER.dividedBy(TICK);
+  static final int STUCK_TICKS = (int) Progress.STUCK_AFTER.dividedBy(TICK);
 
   private static final Logger LOG = FieldLogger.of(StartMonitor.class);
 
@@ -48,11 +48,11 @@ final class StartMonitor implements AutoCloseable {
     CLOSED
   }
 
-  private final LongWork work;
+  private final Progress work;
   private final Ports ports;
   private final Consumer<Duration> extendTimeout;
   private State state = State.WATCHING;
-  private LongWork.Sample last;
+  private Progress.Sample last;
   private long nextLogTick = OPEN_TICKS;
 
   /** The ticks since the first work. */
@@ -60,7 +60,7 @@ final class StartMonitor implements AutoCloseable {
 
   private volatile long idleTicks;
 
-  StartMonitor(LongWork work, Ports ports, Consumer<Duration> extendTimeout) {
+  StartMonitor(Progress work, Ports ports, Consumer<Duration> extendTimeout) {
     this.work = work;
     this.ports = ports;
     this.extendTimeout = extendTimeout;
@@ -80,7 +80,7 @@ final class StartMonitor implements AutoCloseable {
 
   /** Returns whether more ticks are due. */
   synchronized boolean tick() {
-    LongWork.Sample now = work.sample();
+    Progress.Sample now = work.sample();
     if (state == State.CLOSED || (ticks == 0 && now.equals(last))) {
       return state != State.CLOSED;
     }
@@ -89,7 +89,7 @@ final class StartMonitor implements AutoCloseable {
     boolean hasAdvanced = now.steps() != last.steps();
     last = now;
     if (hasAdvanced) {
-      extendTimeout.accept(LongWork.STUCK_AFTER);
+      extendTimeout.accept(Progress.STUCK_AFTER);
     }
     if (ticks >= OPEN_TICKS && idleTicks == 0 && state == State.WATCHING) {
       openPorts();

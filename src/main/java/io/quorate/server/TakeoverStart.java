@@ -8,7 +8,6 @@ import io.quorate.node.config.StartException;
 import io.quorate.node.takeover.DryRun;
 import io.quorate.node.takeover.StartLimit;
 import io.quorate.node.takeover.Takeover;
-import io.quorate.platform.process.HostCommand;
 import io.quorate.server.config.GivenFlags;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.server.config.TlsFlags;
@@ -19,7 +18,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +32,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Runs a {@link Takeover} or its {@link DryRun} with the flags of a member. */
 final class TakeoverStart {
   private static final long LOG_MILLIS_MAX = 10_000;
-  private static final Duration SYSTEMCTL_MAX = Duration.ofSeconds(10);
 
   private final ServerConfig config;
   private final boolean isDryRun;
@@ -70,7 +67,7 @@ final class TakeoverStart {
       run.inspect(
           start.settings(NodeFlags.withLocalAddress(start.config, overrides)),
           start.checks(),
-          StartLimit.find(context.env(), line -> HostCommand.run(SYSTEMCTL_MAX, line)));
+          StartLimit.find(context.env()));
     } catch (StartException e) {
       invalid.accept(e);
     }

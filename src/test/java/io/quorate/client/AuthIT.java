@@ -163,7 +163,7 @@ class AuthIT {
     try (ServerProcess server = ServerProcess.start(product.server(), folder, flags)) {
       ClientBuilder shown =
           Client.at(server.clientUrl())
-              .trusting(trusted)
+              .caCertificate(trusted)
               .clientCertificate(alice.certificate(), alice.key())
               .callTimeout(WITHIN);
       try (Client certified = shown.open();

@@ -105,8 +105,8 @@ class CertificateChainsTest {
   @Test
   void clientTrustsWhomEtcdctlTrusts() throws Exception {
     List<String> outcomes =
-        outcomesOf(
-            (url, authorities) -> Client.at(url).withoutMemberSync().trusting(authorities).open());
+        outcomesOf((url, authorities) ->
+            Client.at(url).withoutMemberSync().caCertificate(authorities).open());
     assertThat(differences(RecordedOutcomes.of(Judge.CLIENT), outcomes)).isEmpty();
   }
 

@@ -136,24 +136,7 @@ class EtcdSetupsIT {
         rm -r $D/member
         ./etcdutl snapshot restore snapshot.db
         cp -rf default.etcd/member $D/
-        test ! -L default.etcd -a -f default.quorate/member/identity
-        """);
-    start("./etcd");
-    assertHas("k");
-  }
-
-  @Test
-  void aRestoreScriptMovesTheDefaultDirectoryOfQuorate() throws Exception {
-    ServerProcess server = start("etcd");
-    script("etcdctl put k v; etcdctl snapshot save snapshot.db");
-    server.kill();
-    script(
-        """
-        ./etcdutl snapshot restore snapshot.db 2> notes
-        grep 'default.etcd and default.quorate are two copies' notes
-        rm -r $D
-        mv default.quorate $D
-        rm -r default.etcd
+        test ! -L default.etcd -a ! -e default.quorate
         """);
     start("./etcd");
     assertHas("k");
@@ -228,20 +211,6 @@ class EtcdSetupsIT {
       script(read + "test $left -gt 999999750; cmp keys before");
       server.terminate();
     }
-  }
-
-  @Test
-  void theToolsOfTheLastReleaseReadWhatTheySave() throws Exception {
-    String released = Path.of(Servers.released().get(0)).toAbsolutePath().toString();
-    start("./etcd");
-    script(
-        """
-        etcdctl put k v
-        %1$s ctl snapshot save backup.db
-        %1$s utl export backup.db exported.db
-        etcdutl snapshot status exported.db | grep ', 2, '
-        """
-            .formatted(released));
   }
 
   @ParameterizedTest

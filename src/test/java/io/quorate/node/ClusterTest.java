@@ -11,7 +11,6 @@ import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
-import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.storage.journal.LogFiles;
@@ -398,7 +397,7 @@ class ClusterTest extends SimulatedCluster {
   void aMemberThatHasNotStartedDoesNotLimitTheLeases() {
     bootstrap(3);
     add(4, true);
-    assertThat(Heap.MAX_BYTES).isGreaterThan(MemoryLimits.UNREPORTED_HEAP_BYTES);
+    assertThat(Heap.MAX_BYTES).isGreaterThan(256L << 20);
     ClusterHeap heap = leader().clusterHeap();
     assertHolds(Duration.ofSeconds(10), () -> heap.smallestBytes() == Heap.MAX_BYTES);
   }

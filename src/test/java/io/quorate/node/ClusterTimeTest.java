@@ -2,7 +2,6 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.node.members.PeerCapabilities;
 import java.time.Duration;
@@ -31,13 +30,11 @@ class ClusterTimeTest extends SimulatedCluster {
                 .toList());
   }
 
-  /** Waits until all members know all versions, and agree on the right time. */
+  /** Waits until all members agree on the right time. */
   private void awaitAgreement() {
     for (Node node : nodes.values()) {
       PeerCapabilities peers = node.cluster().capabilities();
-      await(() ->
-          peers.areKnownToRead(FormatVersions.DATA_DIR_WITH_TIMES)
-              && Math.abs(peers.unixSeconds() - now()) <= 1);
+      await(() -> Math.abs(peers.agreedSeconds() - now()) <= 1);
     }
   }
 
@@ -132,18 +129,12 @@ class ClusterTimeTest extends SimulatedCluster {
   }
 
   @Test
-  void nothingIsLoggedWithoutWritesOrBeforeAllMembersHaveAnswered() {
+  void aNewClusterRecordsTimesAlthoughAFounderHasNotStarted() {
     declareVoters(3);
     start(1);
     start(2);
-    put(leader(), "a", "1");
-    start(3);
     awaitAgreement();
-    publish(3);
-    assertThat(nodes.get(3L).state().summary().hasTimes()).isFalse();
-
-    put(leader(), "a", "2");
-    assertThat(times(leader()).get(0)).isEqualTo(RevisionTimes.UNKNOWN);
-    assertThat(times(leader()).get(1)).isPositive();
+    put(leader(), "a", "1");
+    assertThat(times(leader()).get(0)).isBetween(now() - 2, now() + 1);
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
-import io.quorate.base.FormatVersions;
 import io.quorate.core.auth.AuthChange;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.User;
@@ -30,10 +29,6 @@ class RootRequestsTest extends SimulatedCluster {
     }
   }
 
-  private boolean allReadRequesters(Node node) {
-    return join(node.cluster().capabilities().allRead(FormatVersions.DATA_DIR_WITH_REQUESTERS));
-  }
-
   private long appliedIndex(Node node) {
     readIndex(node);
     return node.state().summary().appliedIndex();
@@ -44,39 +39,20 @@ class RootRequestsTest extends SimulatedCluster {
     bootstrap(2);
     Node follower = follower();
     grow(3, true);
+    stop(3);
     enableAuthentication();
-    await(() -> allReadRequesters(follower) && allReadRequesters(leader()));
     long before = appliedIndex(follower);
 
     MemberChanges changes = follower.cluster().changes().requestedBy(NOBODY);
-    assertThat(refusal(follower.cluster().rootRequests().propose(NOBODY, COMPACT)))
+    assertThat(refusal(follower.requests().proposeRequested(NOBODY, COMPACT)))
         .isEqualTo(EtcdError.USER_EMPTY);
     assertThat(refusal(changes.remove(3))).isEqualTo(EtcdError.USER_EMPTY);
+    start(3);
     await(() -> refusal(changes.promote(3)) == EtcdError.USER_EMPTY);
     assertThat(appliedIndex(follower)).isGreaterThanOrEqualTo(before + 3);
     assertThat(follower.state().members()).hasSize(3);
     assertThat(follower.state().voters()).hasSize(2);
 
-    join(follower.cluster().rootRequests().propose(ROOT, COMPACT));
-    stop(3);
-    assertThat(allReadRequesters(follower))
-        .as("with the last answer of a member that is down")
-        .isTrue();
-  }
-
-  @Test
-  void areRefusedWithoutAnEntryWhileAMemberMayBeOfAnEarlierRelease() {
-    bootstrap(1);
-    add(2, true);
-    enableAuthentication();
-    Node node = leader();
-    long before = appliedIndex(node);
-
-    assertThat(refusal(node.cluster().rootRequests().propose(NOBODY, COMPACT)))
-        .isEqualTo(EtcdError.USER_EMPTY);
-    assertThat(refusal(node.cluster().changes().requestedBy(NOBODY).remove(2)))
-        .isEqualTo(EtcdError.USER_EMPTY);
-    assertThat(appliedIndex(node)).isEqualTo(before);
-    join(node.cluster().rootRequests().propose(ROOT, COMPACT));
+    join(follower.requests().proposeRequested(ROOT, COMPACT));
   }
 }

@@ -5,10 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.config.NodeLimits;
 import io.quorate.storage.lmdb.Tampering;
 import io.quorate.storage.lmdb.ValuePieces;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A store with pieces prevents a rollback, which must stay possible during an upgrade. */
+/** Whether a member splits values does not depend on which other members are up. */
 class SplitValuesTest extends SimulatedCluster {
   private boolean splitsAValue() {
     put(leader(), "key", "v".repeat(10_000));
@@ -17,7 +16,7 @@ class SplitValuesTest extends SimulatedCluster {
   }
 
   @Test
-  void noValueIsSplitUntilEveryMemberIsKnownToReadPieces() {
+  void valuesAreSplitWhileAMemberIsMissing() {
     NodeLimits usual = NodeLimits.DEFAULT;
     limits =
         new NodeLimits(
@@ -35,10 +34,6 @@ class SplitValuesTest extends SimulatedCluster {
     declareVoters(3);
     start(1);
     start(2);
-    pass(Duration.ofSeconds(30));
-    assertThat(splitsAValue()).isFalse();
-    start(3);
-    pass(Duration.ofSeconds(30));
     assertThat(splitsAValue()).isTrue();
   }
 }

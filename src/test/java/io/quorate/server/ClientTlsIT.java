@@ -75,7 +75,7 @@ class ClientTlsIT {
   }
 
   private ClientBuilder client(ServerProcess to) {
-    return Client.at(to.clientUrl()).callTimeout(Duration.ofSeconds(5)).trusting(trusted);
+    return Client.at(to.clientUrl()).callTimeout(Duration.ofSeconds(5)).caCertificate(trusted);
   }
 
   private ClientBuilder client(ServerProcess to, TlsContext.KeyFiles shown) {
@@ -144,7 +144,7 @@ class ClientTlsIT {
       Files.move(renewed.key(), own.key(), StandardCopyOption.REPLACE_EXISTING);
       Files.move(renewed.certificate(), own.certificate(), StandardCopyOption.REPLACE_EXISTING);
       assertRefused(client(renewing));
-      assertServed(Client.at(renewing.clientUrl()).trusting(theirs));
+      assertServed(Client.at(renewing.clientUrl()).caCertificate(theirs));
       get(before.put("k", "w"));
     }
   }

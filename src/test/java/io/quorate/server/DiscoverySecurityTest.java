@@ -63,7 +63,7 @@ class DiscoverySecurityTest {
     try (Client client =
         Client.at("https://127.0.0.1:" + port)
             .withoutMemberSync()
-            .trusting(trusted)
+            .caCertificate(trusted)
             .clientCertificate(shown.certificate(), shown.key())
             .open()) {
       get(client.put("/_etcd/registry/t/_config/size", "1"));

@@ -162,17 +162,13 @@ class ReleasedDataTest {
   }
 
   @Test
-  void leavesTheDataToThatReleaseUntilTheFirstWrite() throws Exception {
+  void raisesTheDirectoryToTheMinimumFormat() throws Exception {
     ReleasedData.F7FD05D.unzip("stopped.zip", dir);
     String before = identity();
     try (TestMember member = start();
         Client client = client(member)) {
       get(client.get("a"));
-      assertThat(identity()).isEqualTo(before).startsWith("format=1\n");
-      get(client.auth().addRole("reader"));
-      assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=2\nreader=0.2.0\n"));
-      get(client.put("a", "b"));
-      assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=4\nreader=0.2.0\n"));
+      assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=5\nreader=0.6.0\n"));
     }
   }
 

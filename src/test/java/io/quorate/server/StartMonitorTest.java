@@ -7,7 +7,7 @@ import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.platform.files.UnixListener;
 import io.quorate.platform.freeports.FreePorts;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.server.Signals.Signal;
 import io.quorate.server.bootstrap.MemberStarter;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class StartMonitorTest {
-  private final LongWork work = new LongWork();
+  private final Progress work = new Progress();
   private final FakePorts ports = new FakePorts();
   private final List<Duration> extensions = new ArrayList<>();
   private final StartMonitor monitor = new StartMonitor(work, ports, extensions::add);
@@ -110,7 +110,7 @@ class StartMonitorTest {
     }
     assertThat(extensions)
         .hasSize(StartMonitor.OPEN_TICKS + 100)
-        .containsOnly(LongWork.STUCK_AFTER);
+        .containsOnly(Progress.STUCK_AFTER);
     for (String path : List.of("/readyz", "/readyz/non_learner", "/health")) {
       assertThat(ports.get(path)).isEqualTo(503);
     }
@@ -166,7 +166,7 @@ class StartMonitorTest {
   private MemberStarter slowStarter() {
     return request -> {
       while (!worked.isDone()) {
-        LongWork.OF_PROCESS.report("reading", 1, 4);
+        Progress.current().report("reading", 1, 4);
         LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
       }
       return MemberServer.start(request);

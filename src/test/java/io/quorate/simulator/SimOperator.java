@@ -80,9 +80,6 @@ final class SimOperator {
 
   private void operate(RaftCore core) {
     if (core.membership().isJoint()) {
-      if (!core.membership().autoLeave()) {
-        propose(core, ConfChange.LEAVE_JOINT);
-      }
       return;
     }
     Set<Long> voters = core.membership().voters();
@@ -201,12 +198,9 @@ final class SimOperator {
         steps.add(new ConfChange.Step(op, id));
       }
     }
-    ConfChange.Mode mode =
-        random.chance(500) ? ConfChange.Mode.AUTO : ConfChange.Mode.JOINT_EXPLICIT;
     if (voters > 0 && !steps.isEmpty()) {
-      ConfChange change = new ConfChange(mode, steps, Bytes.EMPTY);
-      boolean isJoint = mode == ConfChange.Mode.JOINT_EXPLICIT || steps.size() > 1;
-      cluster.stats.countIf(propose(core, change) && isJoint, SimFault.JOINT_CHANGE);
+      ConfChange change = new ConfChange(ConfChange.Mode.AUTO, steps, Bytes.EMPTY);
+      cluster.stats.countIf(propose(core, change) && steps.size() > 1, SimFault.JOINT_CHANGE);
     }
   }
 }

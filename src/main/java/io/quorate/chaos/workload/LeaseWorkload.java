@@ -98,7 +98,7 @@ final class LeaseWorkload implements Workload {
     private final Lease lease;
     private final String key;
 
-    /** A time before the request for the next state was sent. */
+    /** The next renewal is sent after this time, so its TTL counts from no earlier. */
     private long askedAfter;
 
     LeaseListener(Lease lease, String key, long askedAt) {

@@ -2,7 +2,6 @@ package io.quorate.client.wire;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.base.Redirects;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 
 /**
@@ -57,8 +56,7 @@ public record RetryDecision(Action action, boolean isMemberSuspect) {
     if (text.equals(EtcdError.REQUEST_TOO_MANY_REQUESTS.text())) {
       return new RetryDecision(Action.RETRY, false);
     }
-    if (text.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text())
-        || text.equals(Redirects.WITHDRAWN)) {
+    if (text.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.text())) {
       return new RetryDecision(Action.RETRY, true);
     }
     return switch (code) {

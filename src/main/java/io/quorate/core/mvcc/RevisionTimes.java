@@ -93,11 +93,6 @@ public final class RevisionTimes {
     this.view = view;
   }
 
-  /** Whether a revision on {@code disk} was ever given a time. */
-  public static boolean existOn(DiskView disk) {
-    return disk.get(SystemTable.TIME, Bytes.ofLong(NEWEST)).isPresent();
-  }
-
   /**
    * The times of the checkpoint that {@code memtable} is about to make of {@code disk}, with those
    * that it compacts.

@@ -40,15 +40,13 @@ public record ConfChange(Mode mode, List<Step> steps, Bytes context) {
     return steps.isEmpty();
   }
 
-  /** How a change is made. No release has written the code 1. */
+  /** How a change is made. No release has written the codes 1 and 2. */
   public enum Mode {
     /**
      * Direct if it has one step, else through a joint configuration that the leader leaves
      * automatically.
      */
     AUTO(0),
-    /** Through a joint configuration that lasts until {@link #LEAVE_JOINT}. */
-    JOINT_EXPLICIT(2),
     /**
      * Makes the member of the only step the sole member, whatever the membership is. No majority
      * agrees to it: only a cluster that has lost its majority for good may be continued like this.
@@ -64,7 +62,6 @@ public record ConfChange(Mode mode, List<Step> steps, Bytes context) {
     static Mode of(int code) {
       return switch (code) {
         case 0 -> AUTO;
-        case 2 -> JOINT_EXPLICIT;
         case 3 -> FORCED;
         default -> throw new IllegalArgumentException("unknown mode of change " + code);
       };

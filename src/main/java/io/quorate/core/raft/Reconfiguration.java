@@ -41,12 +41,12 @@ public final class Reconfiguration {
     if (from.isJoint()) {
       throw new IllegalArgumentException("the membership is joint already");
     }
-    if (change.mode() == ConfChange.Mode.AUTO && change.steps().size() == 1) {
+    if (change.steps().size() == 1) {
       return next.simple(change, from.voters());
     }
     next.outgoing.addAll(from.voters());
     next.move(change);
-    return next.toMembership(change.mode() != ConfChange.Mode.JOINT_EXPLICIT);
+    return next.toMembership(true);
   }
 
   private Membership simple(ConfChange change, SortedSet<Long> before) {

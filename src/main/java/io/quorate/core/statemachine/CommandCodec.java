@@ -63,30 +63,17 @@ public final class CommandCodec {
     LEASE_CHECKPOINT(5),
     ALARM(6),
     PUBLISH(7),
-    AUTH(8, FormatVersions.DATA_DIR_WITH_USERS),
-    LOGIN(9, FormatVersions.DATA_DIR_WITH_USERS),
-    CLUSTER_VERSION(16, FormatVersions.DATA_DIR_WITH_USERS),
-    DOWNGRADE(17, FormatVersions.DATA_DIR_WITH_USERS),
-    FIRST_PUBLISH(18, FormatVersions.DATA_DIR_WITH_REQUESTERS),
-    TIME(19, FormatVersions.DATA_DIR_WITH_TIMES);
+    AUTH(8),
+    LOGIN(9),
+    CLUSTER_VERSION(16),
+    DOWNGRADE(17),
+    FIRST_PUBLISH(18),
+    TIME(19);
 
     private final int code;
-    private final int dataDirVersion;
 
     Kind(int code) {
-      this(code, FormatVersions.DATA_DIR);
-    }
-
-    /**
-     * @param dataDirVersion the version of the data directory that a log with such a command needs
-     */
-    Kind(int code, int dataDirVersion) {
       this.code = code;
-      this.dataDirVersion = dataDirVersion;
-    }
-
-    int dataDirVersion() {
-      return dataDirVersion;
     }
 
     @Override
@@ -223,15 +210,6 @@ public final class CommandCodec {
       in.getVarLong();
     }
     return in.get();
-  }
-
-  /** The version of the data directory that a log with the command in {@code bytes} needs. */
-  public static int dataDirVersion(Bytes bytes) {
-    return switch (bytes.at(0)) {
-      case FormatVersions.COMMAND -> CodedEnum.ofCode(KINDS, bytes.at(KIND_AT)).dataDirVersion();
-      case FormatVersions.COMMAND_WITH_CLIENT -> FormatVersions.DATA_DIR_WITH_USERS;
-      default -> FormatVersions.DATA_DIR_WITH_REQUESTERS;
-    };
   }
 
   /** Decodes the data of an entry; {@link IllegalArgumentException} for anything else. */

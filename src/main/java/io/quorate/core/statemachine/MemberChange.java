@@ -4,7 +4,6 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
-import io.quorate.base.FormatVersions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,10 +25,7 @@ public record MemberChange(
   /** Leaves the joint configuration: members do not change, and nobody waits. */
   public static final MemberChange LEAVE_JOINT = new MemberChange(0, List.of());
 
-  /**
-   * The code of the requester, which is encoded like a step. An earlier release would overlook a
-   * field at the end and apply what the others refuse; at an unknown step it stops.
-   */
+  /** The code of the requester, which is encoded like a step. */
   private static final int REQUESTER_CODE = 0;
 
   /** What happens to a member; the log holds the codes, so they never change. */
@@ -106,17 +102,6 @@ public record MemberChange(
       out.putVarLong(learnersMax);
     }
     return out.toBytes();
-  }
-
-  /** The version of the data directory that a log with this change needs. */
-  public int dataDirVersion() {
-    if (requester instanceof Requester.Client) {
-      return FormatVersions.DATA_DIR_WITH_REQUESTERS;
-    }
-    boolean isNew =
-        learnersMax != LEARNERS_MAX_DEFAULT
-            || steps.stream().anyMatch(step -> step.kind() == Kind.KEEP_ONLY);
-    return isNew ? FormatVersions.DATA_DIR_WITH_USERS : FormatVersions.DATA_DIR;
   }
 
   /** Decodes the result of {@link #encode}; {@link IllegalArgumentException} for anything else. */

@@ -95,7 +95,6 @@ public final class StateMachine {
   private final Applier backendApplier;
   private Applier applier;
   private Membership membership;
-  private boolean hasTimes;
   private long appliedIndex;
   private long appliedTerm;
   private long appliedDigest;
@@ -130,7 +129,6 @@ public final class StateMachine {
     this.members = new MemberTable(disk, store);
     this.versions = new VersionTable(disk, store);
     this.auth = new AuthTable(disk, store);
-    this.hasTimes = RevisionTimes.existOn(disk);
     this.applier = chooseApplier();
   }
 
@@ -335,7 +333,6 @@ public final class StateMachine {
 
   private CommandResponse setTime(long unixSeconds) {
     RevisionTimes.stamp(store, unixSeconds);
-    hasTimes = true;
     return new CommandResponse.Done(store.revision());
   }
 
@@ -417,11 +414,6 @@ public final class StateMachine {
   /** The version that the cluster uses, and that of a downgrade. */
   public ClusterVersions versions() {
     return versions.get();
-  }
-
-  /** Whether the store has times, which all members can therefore read. */
-  public boolean hasTimes() {
-    return hasTimes;
   }
 
   /** The membership as of the last applied entry. */

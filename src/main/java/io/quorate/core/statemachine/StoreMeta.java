@@ -3,6 +3,7 @@ package io.quorate.core.statemachine;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.FormatVersions;
 import io.quorate.base.Membership;
 import java.util.Set;
@@ -29,21 +30,11 @@ public record StoreMeta(
   /**
    * Encodes this, with a format version.
    *
-   * @param withUsers whether the store has users or roles
    * @param unfinished whether the store has rows above {@link #revision}
-   * @param withTimes whether the store has times of revisions
    */
-  public Bytes encode(boolean withUsers, boolean unfinished, boolean withTimes) {
+  public Bytes encode(boolean unfinished) {
     ByteWriter out = new ByteWriter(96);
-    if (withTimes) {
-      out.put(FormatVersions.STORE_WITH_TIMES).putText(FormatVersions.READER);
-    } else if (unfinished) {
-      out.put(FormatVersions.STORE_UNFINISHED).putText(FormatVersions.READER);
-    } else if (withUsers) {
-      out.put(FormatVersions.STORE_WITH_USERS).putText(FormatVersions.READER);
-    } else {
-      out.put(FormatVersions.STORE);
-    }
+    out.put(FormatVersions.STORE_WITH_TIMES).putText(ClusterFormat.TIMES.release());
     out.putLong(appliedIndex).putLong(appliedTerm).putLong(revision).putLong(compacted);
     out.putLong(digest);
     putIds(out, membership.voters());
@@ -51,7 +42,7 @@ public record StoreMeta(
     putIds(out, membership.learners());
     putIds(out, membership.learnersNext());
     out.put(membership.autoLeave());
-    return (withTimes ? out.put(unfinished) : out).toBytes();
+    return out.put(unfinished).toBytes();
   }
 
   /** Whether {@code bytes}, a result of {@link #encode}, say that there are unfinished rows. */

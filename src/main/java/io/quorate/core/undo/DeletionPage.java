@@ -40,7 +40,7 @@ public record DeletionPage(List<Item> items, long next) {
   public record Item(
       long revision,
       Bytes prefix,
-      long keys,
+      long keyCount,
       long created,
       long modified,
       List<Bytes> names,
@@ -51,12 +51,13 @@ public record DeletionPage(List<Item> items, long next) {
     }
 
     private Item plus(Item other) {
-      boolean isNamed = keys + other.keys <= Math.min(NAMES_MAX, names.size() + other.names.size());
+      boolean isNamed =
+          keyCount + other.keyCount <= Math.min(NAMES_MAX, names.size() + other.names.size());
       int common = Arrays.mismatch(prefix.unsafeArray(), other.prefix.unsafeArray());
       return new Item(
           revision,
           common < 0 ? prefix : prefix.slice(0, common),
-          keys + other.keys,
+          keyCount + other.keyCount,
           Math.max(created, other.created),
           Math.max(modified, other.modified),
           isNamed ? Stream.concat(names.stream(), other.names.stream()).toList() : List.of(),

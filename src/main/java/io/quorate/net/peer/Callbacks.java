@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
  * peer accepts or refuses it. So every type of connection works as usual, with the checks of both
  * sides.
  *
- * <p>Earlier releases close a Raft connection at an unknown frame. So the dialer sends its offer
- * only if the response to its preface asks for it, and is called upon only after its offer.
- * Thread-safe.
+ * <p>The dialer offers callbacks first, and is called upon only after its offer. Thread-safe.
  */
 final class Callbacks implements Route {
   /** The most callbacks for one peer: all transfers, and the connections for Raft and requests. */

@@ -82,7 +82,6 @@ final class PeerDialer {
     private volatile boolean accepted;
     private volatile boolean finishedByPeer;
     private volatile boolean closedHere;
-    private volatile boolean takesCallbacks;
     private volatile Runnable onClose = () -> {};
 
     /**
@@ -123,11 +122,6 @@ final class PeerDialer {
       closedHere = true;
       kill.shutdown();
       onClose.run();
-    }
-
-    /** Whether the other side, which has accepted, understands an offer to call back. */
-    boolean takesCallbacks() {
-      return takesCallbacks;
     }
 
     /** Closes the connection unless {@link #hasHeard}. If this returns true, it never opens. */
@@ -271,9 +265,7 @@ final class PeerDialer {
         .flatMapPrefix(
             1,
             first -> {
-              Preface.Acceptance response = readResponse(first);
-              responseCheck.check(preface.receiver(), response.incarnation());
-              attempt.takesCallbacks = response.takesCallbacks();
+              responseCheck.check(preface.receiver(), readIncarnation(first));
               attempt.accept();
               isWarm = true;
               Flow<ByteString, ByteString, NotUsed> input =
@@ -331,7 +323,7 @@ final class PeerDialer {
     }
   }
 
-  private static Preface.Acceptance readResponse(List<ByteString> first) {
+  private static long readIncarnation(List<ByteString> first) {
     if (first.isEmpty()) {
       throw new LinkException(LinkException.Reason.UNREACHABLE, "closed without a response");
     }

@@ -293,7 +293,7 @@ final class PeerLink {
           .addKeyValue("peer-urls", urls())
           .log("cannot dial the peer; using connections that it dials");
       scheduleUrlCheck(accepted);
-    } else if (accepted.takesCallbacks()) {
+    } else {
       queue.offer(Callbacks.SIGNAL);
       reader = frame -> callBack(url, frame);
     }

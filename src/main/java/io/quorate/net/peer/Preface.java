@@ -3,7 +3,6 @@ package io.quorate.net.peer;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.base.Incarnation;
 import io.quorate.base.LogSanitizer;
 import org.apache.pekko.util.ByteString;
 
@@ -29,7 +28,7 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
 
   private static final int MAGIC = 0x51524c4b; // QRLK
 
-  /** A bit of the byte of features in a response. */
+  /** A bit of the byte of features in a response, which members of 0.6.0 read. */
   private static final int TAKES_CALLBACKS = 1;
 
   /** Why a connection is refused. The codes never change. */
@@ -113,15 +112,7 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         });
   }
 
-  /**
-   * A response that accepts a connection.
-   *
-   * @param incarnation that of the other side, see {@link IncarnationCheck}
-   * @param takesCallbacks whether the other side understands {@link Callbacks#SIGNAL}
-   */
-  record Acceptance(long incarnation, boolean takesCallbacks) {}
-
-  /** The response that accepts a connection. Earlier releases ignore the fields that they lack. */
+  /** The response that accepts a connection, with the {@code incarnation} of this member. */
   static Bytes accepted(long incarnation) {
     return head(16).put(0).putLong(incarnation).put(TAKES_CALLBACKS).toBytes();
   }
@@ -135,8 +126,11 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
         .toBytes();
   }
 
-  /** Decodes a response; throws {@link RefusedException} unless it accepts the connection. */
-  static Acceptance readResponse(Bytes frame) {
+  /**
+   * The incarnation of the other side, see {@link IncarnationCheck}. Throws {@link
+   * RefusedException} unless the response accepts the connection.
+   */
+  static long readResponse(Bytes frame) {
     return read(
         frame,
         in -> {
@@ -144,9 +138,10 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
           if (code != 0) {
             throw new RefusedException(Refusal.of(code), LogSanitizer.sanitize(in.getText()));
           }
-          long incarnation = in.isAtEnd() ? Incarnation.UNKNOWN : in.getLong();
-          int features = in.isAtEnd() ? 0 : in.get();
-          return new Acceptance(incarnation, (features & TAKES_CALLBACKS) != 0);
+          if (in.isAtEnd()) {
+            throw new RefusedException(Refusal.VERSION, "the release of the peer is too old");
+          }
+          return in.getLong();
         });
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.net.x509;
 
 import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -48,18 +47,12 @@ public final class Pem {
   private Pem() {}
 
   /**
-   * PEM as Go would read it, from PEM as editors and shells save it: in UTF-16, with byte order
-   * marks, or indented.
+   * PEM without the indentation and the byte order marks that editors add.
    *
    * @param content one character for each byte
    */
   public static String normalized(String content) {
-    boolean isUtf16 = content.startsWith("\u00ff\u00fe") || content.startsWith("\u00fe\u00ff");
-    String text =
-        new String(
-            content.getBytes(StandardCharsets.ISO_8859_1),
-            isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    return String.join("\n", text.replace("\ufeff", "").lines().map(String::strip).toList());
+    return content.replaceAll("(?m)^(\u00ef\u00bb\u00bf)?[ \t]*", "");
   }
 
   /** The complete blocks in {@code text}, in order. Ignores other content. */

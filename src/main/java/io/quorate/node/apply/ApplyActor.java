@@ -389,7 +389,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
                 machine.incarnation(),
                 new StateSummary.Alarms(machine.alarms(), machine.alarmsByQuota()),
                 machine.versions(),
-                machine.hasTimes(),
                 machine.countedBytes(),
                 machine.appliedIndex(),
                 machine.terms()));

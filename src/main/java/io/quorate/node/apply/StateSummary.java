@@ -15,7 +15,6 @@ import java.util.List;
  * @param incarnation the {@link Incarnation} of the cluster
  * @param raised the raised alarms
  * @param versions the version of the cluster, and that of a downgrade
- * @param hasTimes whether revisions get a time
  * @param countedBytes the bytes that count towards the quota
  * @param appliedIndex the applied index
  * @param terms how the latest terms up to there began
@@ -26,7 +25,6 @@ public record StateSummary(
     long incarnation,
     Alarms raised,
     ClusterVersions versions,
-    boolean hasTimes,
     long countedBytes,
     long appliedIndex,
     AppliedTerms terms) {
@@ -57,14 +55,6 @@ public record StateSummary(
   /** The same summary with other members, and the incarnation of their cluster. */
   public StateSummary withCluster(List<ClusterMember> others, long theirIncarnation) {
     return new StateSummary(
-        others,
-        removed,
-        theirIncarnation,
-        raised,
-        versions,
-        hasTimes,
-        countedBytes,
-        appliedIndex,
-        terms);
+        others, removed, theirIncarnation, raised, versions, countedBytes, appliedIndex, terms);
   }
 }

@@ -18,8 +18,8 @@ public final class MemoryLimits {
   /** The heap that a lease takes, rounded up. */
   public static final int LEASE_BYTES = 288;
 
-  /** The default heap of members that do not report theirs, unless their machine is small. */
-  public static final long UNREPORTED_HEAP_BYTES = 256L << 20;
+  /** Leases get twice their share of the heap beyond this size. */
+  private static final long SMALL_HEAP_BYTES = 256L << 20;
 
   private MemoryLimits() {}
 
@@ -34,9 +34,9 @@ public final class MemoryLimits {
         Heap.queue(RaftConfig.Limits.DEFAULT.proposalBytesMax(), heapBytes));
   }
 
-  /** All leases. They get twice the share of a heap beyond 256 MiB. */
+  /** All leases. */
   public static long leasesBytes(long heapBytes) {
-    return Heap.share(8, heapBytes) + Math.max(0, heapBytes - UNREPORTED_HEAP_BYTES) / 8;
+    return Heap.share(8, heapBytes) + Math.max(0, heapBytes - SMALL_HEAP_BYTES) / 8;
   }
 
   /** All users and roles, or all tokens. */

@@ -1,5 +1,6 @@
 package io.quorate.node.datadir;
 
+import io.quorate.base.ClusterFormat;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
@@ -8,7 +9,7 @@ import io.quorate.platform.files.Permissions;
 import io.quorate.platform.files.ProcessLock;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -138,7 +139,7 @@ public final class DataDir implements AutoCloseable {
   /** Writes {@code owner} to the directory, and syncs it. */
   public void initialize(Owner owner) throws DataDirException {
     try {
-      int format = IdentityFile.format(member().resolve(DataDirLayout.IDENTITY));
+      ClusterFormat format = IdentityFile.format(member().resolve(DataDirLayout.IDENTITY));
       if (!DataDirLayout.isInitialized(root)) {
         etcdPaths.forget();
       }
@@ -152,16 +153,18 @@ public final class DataDir implements AutoCloseable {
 
   /**
    * Makes sure that the directory has at least {@code format}, durably, so that earlier releases
-   * refuse it. It has an owner.
+   * refuse it. It has an owner. Any thread.
    *
+   * @return the format of the directory
    * @throws UncheckedIOException if that cannot be written
    */
-  public void raiseFormat(int format) {
+  public synchronized ClusterFormat raiseFormat(ClusterFormat format) {
     Path file = member().resolve(DataDirLayout.IDENTITY);
     try {
-      if (IdentityFile.format(file) < format) {
+      if (IdentityFile.format(file).compareTo(format) < 0) {
         IdentityFile.write(member(), owner().orElseThrow(), format);
       }
+      return IdentityFile.format(file);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (DataDirException e) {
@@ -256,14 +259,6 @@ public final class DataDir implements AutoCloseable {
           ("data directory %s was restored over the log of another member: remove member/journal;"
                   + " or member/restored, if an earlier release has run since the restore")
               .formatted(root));
-    }
-    try {
-      DefaultDataDir.linkTwinTo(root);
-    } catch (IOException e) {
-      LOG.atWarn()
-          .addKeyValue("data-dir", root)
-          .addKeyValue("error", FileErrors.reason(e))
-          .log("cannot remove the second directory of the restore");
     }
     DurableFile.remove(restored);
   }
@@ -509,7 +504,7 @@ public final class DataDir implements AutoCloseable {
               .addKeyValue("reason", inUse(root, holder(path)).getMessage())
               .log("waiting for the lock of the data directory");
         }
-        LongWork.OF_PROCESS.await();
+        Progress.current().await();
         LockSupport.parkNanos(POLL_INTERVAL.toNanos());
       }
     } catch (IOException e) {

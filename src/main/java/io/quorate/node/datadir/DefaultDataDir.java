@@ -1,13 +1,8 @@
 package io.quorate.node.datadir;
 
-import io.quorate.platform.files.DurableFile;
-import io.quorate.platform.files.FileErrors;
-import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 
 /**
  * The data directory of a member if no flag names one.
@@ -51,14 +46,6 @@ public record DefaultDataDir(Path ofQuorate, Path ofEtcd, boolean asEtcd) {
         && !(isClosed(ofEtcd) && new RestoredTwin(ofQuorate).isInPlace());
   }
 
-  /** Whether both directories have a copy of a restore that no member has used. */
-  public boolean hasTwoCopies() {
-    return isUnused(ofEtcd)
-        && isUnused(ofQuorate)
-        && !Files.isSymbolicLink(ofEtcd)
-        && !Files.isSymbolicLink(ofQuorate);
-  }
-
   /** Whether only the link of an earlier restore leads to data that is now etcd's. */
   public boolean hasStaleLink() {
     return !asEtcd
@@ -79,78 +66,9 @@ public record DefaultDataDir(Path ofQuorate, Path ofEtcd, boolean asEtcd) {
     return isUnused(dir) && !isUnused(other(dir)) && !isClosed(other(dir));
   }
 
-  /** Writes a data directory, or changes nothing. */
-  public interface Restore {
-    void into(Path dir) throws DataDirException;
-  }
-
-  /**
-   * Restores into {@link #path}, in place of what an earlier restore has left over. As {@code
-   * etcdutl}, also provides the other name.
-   *
-   * @param warnings is told what has failed after the restore itself
-   */
-  public void restore(Restore restore, Consumer<String> warnings) throws DataDirException {
-    RestoredTwin old = new RestoredTwin(isLeftOver(ofEtcd) ? ofEtcd : ofQuorate);
-    if (!isLeftOver(old.dir())) {
-      create(restore, warnings);
-      return;
-    }
-    try {
-      Path aside = old.moveAside();
-      try {
-        create(restore, warnings);
-      } catch (DataDirException | RuntimeException e) {
-        old.moveBack(aside);
-        throw e;
-      }
-      if (!FileTrees.tryDelete(aside)) {
-        warnings.accept("cannot delete " + aside + ", which is left over from an earlier restore");
-      }
-    } catch (IOException e) {
-      throw new DataDirException(
-          "cannot move %s, which is left over from an earlier restore: %s"
-              .formatted(old.dir(), FileErrors.reason(e)));
-    }
-  }
-
-  private void create(Restore restore, Consumer<String> warnings) throws DataDirException {
-    Path dir = path();
-    Path other = other(dir);
-    // A prepared directory may be a volume, which the data must not leave.
-    boolean isPrepared = Files.exists(dir);
-    restore.into(dir);
-    if (!asEtcd || !(linksTo(other, dir) || Files.notExists(other, LinkOption.NOFOLLOW_LINKS))) {
-      return;
-    }
-    try {
-      Files.deleteIfExists(other);
-      if (isPrepared) {
-        link(other, dir);
-      } else {
-        new RestoredTwin(dir).copyTo(other);
-      }
-    } catch (IOException e) {
-      warnings.accept("cannot also create " + other + ": " + FileErrors.reason(e));
-    }
-  }
-
-  /** Before a member serves {@code dir} in place, replaces its twin, which would go stale. */
-  static void linkTwinTo(Path dir) throws IOException {
-    if (!new RestoredTwin(dir).isInPlace()) {
-      return;
-    }
-    String name = String.valueOf(dir.getFileName());
-    Path other = of(dir.resolveSibling(""), name.substring(0, name.lastIndexOf('.'))).other(dir);
-    if (isUnused(other)) {
-      Path aside = new RestoredTwin(other).moveAside();
-      link(other, dir);
-      FileTrees.delete(aside);
-    }
-  }
-
-  private static void link(Path link, Path sibling) throws IOException {
-    DurableFile.syncName(Files.createSymbolicLink(link, sibling.getFileName()));
+  /** The directory that a restore creates. */
+  public Path toRestore() {
+    return asEtcd ? ofEtcd : path();
   }
 
   private Path other(Path dir) {

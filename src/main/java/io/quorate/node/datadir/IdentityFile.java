@@ -1,5 +1,6 @@
 package io.quorate.node.datadir;
 
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.FormatVersions;
 import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.platform.files.DurableFile;
@@ -22,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class IdentityFile {
   private static final int SIZE_MAX_BYTES = 64 * 1024;
 
-  /** The key of the {@linkplain FormatVersions#DATA_DIR format version}. */
+  /** The key of the {@linkplain ClusterFormat format of the cluster}. */
   private static final String FORMAT = "format";
 
-  /** The key of the first release that reads a format above the first. */
+  /** The key of the first release that reads that format. */
   private static final String READER = "reader";
 
   /**
@@ -43,13 +44,13 @@ final class IdentityFile {
     }
     Map<String, String> lines = lines(file);
     int format = format(file, lines);
-    if (format > FormatVersions.DATA_DIR_LATEST) {
+    if (format > ClusterFormat.LATEST.number()) {
       String reader = lines.getOrDefault(READER, "");
       throw new DataDirException(
           "data directory of "
               + file
               + " has "
-              + FormatVersions.refusal(format, FormatVersions.DATA_DIR_LATEST, reader));
+              + FormatVersions.refusal(format, ClusterFormat.LATEST.number(), reader));
     }
     String name = lines.get("name");
     if (name == null) {
@@ -83,12 +84,14 @@ final class IdentityFile {
   }
 
   /** The format in {@code file}; that of a new directory if there is none. */
-  static int format(Path file) throws DataDirException {
-    return Files.exists(file) ? format(file, lines(file)) : FormatVersions.DATA_DIR;
+  static ClusterFormat format(Path file) throws DataDirException {
+    return Files.exists(file)
+        ? ClusterFormat.upTo(format(file, lines(file)))
+        : ClusterFormat.MINIMUM;
   }
 
   /** Writes {@code owner} and {@code format} to the file in {@code dir}, and syncs it. */
-  static void write(Path dir, DataDir.Owner owner, int format) throws IOException {
+  static void write(Path dir, DataDir.Owner owner, ClusterFormat format) throws IOException {
     byte[] text = text(owner, format).getBytes(StandardCharsets.UTF_8);
     if (text.length > SIZE_MAX_BYTES) {
       throw new IOException("identity of more than " + SIZE_MAX_BYTES + " bytes");
@@ -96,12 +99,10 @@ final class IdentityFile {
     DurableFile.replace(dir.resolve(DataDirLayout.IDENTITY), text);
   }
 
-  private static String text(DataDir.Owner owner, int format) {
+  private static String text(DataDir.Owner owner, ClusterFormat format) {
     MemberIdentity identity = owner.identity();
-    StringBuilder text = new StringBuilder(FORMAT).append('=').append(format).append('\n');
-    if (format > FormatVersions.DATA_DIR) {
-      text.append(READER).append('=').append(FormatVersions.READER).append('\n');
-    }
+    StringBuilder text = new StringBuilder(FORMAT).append('=').append(format.number()).append('\n');
+    text.append(READER).append('=').append(format.release()).append('\n');
     text.append("cluster-id=").append(MemberIdentity.hex(identity.clusterId())).append('\n');
     text.append("member-id=").append(MemberIdentity.hex(identity.memberId())).append('\n');
     text.append("name=").append(oneLine(identity.name())).append('\n');

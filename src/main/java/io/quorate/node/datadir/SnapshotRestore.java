@@ -3,7 +3,7 @@ package io.quorate.node.datadir;
 import io.quorate.base.BadValueException;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.base.FormatVersions;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.GoText;
 import io.quorate.core.statemachine.MemberIds;
 import io.quorate.net.urls.EtcdUrl;
@@ -182,8 +182,7 @@ public final class SnapshotRestore {
             request.bumpRevision());
     MemberIdentity identity =
         new MemberIdentity(clusterId(digest, bump), self.id(), request.cluster().name());
-    IdentityFile.write(
-        member, new DataDir.Owner(identity, initialMembers), FormatVersions.DATA_DIR);
+    IdentityFile.write(member, new DataDir.Owner(identity, initialMembers), ClusterFormat.MINIMUM);
     Files.createFile(member.resolve(DataDir.RESTORED));
     new EtcdPaths(member).update(Optional.of(LmdbStore.file(store)));
     return identity;

@@ -1,6 +1,6 @@
 package io.quorate.node.datadir;
 
-import io.quorate.base.FormatVersions;
+import io.quorate.base.ClusterFormat;
 import io.quorate.node.integrity.Rebuild;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileTrees;
@@ -146,7 +146,7 @@ public final class TakeoverDir implements AutoCloseable {
   public void commit(DataDir.Owner owner) throws IOException {
     lock();
     Rebuild.markSearched(store());
-    IdentityFile.write(work, owner, FormatVersions.DATA_DIR_WITH_REQUESTERS);
+    IdentityFile.write(work, owner, ClusterFormat.MINIMUM);
     DurableFile.replace(fence, FENCE_TEXT.getBytes(StandardCharsets.UTF_8));
   }
 

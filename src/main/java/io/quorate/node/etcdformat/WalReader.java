@@ -2,7 +2,7 @@ package io.quorate.node.etcdformat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -113,7 +113,7 @@ final class WalReader implements AutoCloseable {
   }
 
   private void openNext() throws IOException {
-    LongWork.OF_PROCESS.report("reading etcd's WAL", fileCount - files.size(), fileCount);
+    Progress.current().report("reading etcd's WAL", fileCount - files.size(), fileCount);
     in.close();
     file = files.remove();
     size = Files.size(file);

@@ -26,7 +26,7 @@ record FleetTiming(Duration reportInterval) {
     return reportInterval.dividedBy(4);
   }
 
-  /** How often a report is repeated while nothing changes. Earlier releases wait 25 s for it. */
+  /** How often a report is repeated while nothing changes. */
   Duration repeatInterval() {
     return reportInterval.multipliedBy(3);
   }

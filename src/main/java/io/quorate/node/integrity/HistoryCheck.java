@@ -18,7 +18,6 @@ import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.threads.Failures;
 import io.quorate.storage.journal.RaftRecovery;
 import java.time.Duration;
 import java.util.Optional;
@@ -51,9 +50,6 @@ public final class HistoryCheck {
 
   /** How often a member asks while clients wait for it. */
   private static final Duration RETRY = Duration.ofMillis(50);
-
-  /** The error of releases up to 0.5.0, which do not know the request. */
-  private static final String UNSUPPORTED = "unknown code " + PeerRequest.HISTORY.code();
 
   private enum Answer implements CodedEnum {
     /** The voter cannot tell now. */
@@ -209,10 +205,7 @@ public final class HistoryCheck {
     cluster
         .askIfReachable(voter, PeerRequest.HISTORY, question.encode(), timeout)
         .thenApply(answer -> CodedEnum.ofCode(Answer.values(), answer.at(0)))
-        .exceptionally(failure ->
-            UNSUPPORTED.equals(Failures.unwrap(failure).getMessage())
-                ? Answer.AGREES
-                : Answer.UNKNOWN)
+        .exceptionally(failure -> Answer.UNKNOWN)
         .thenAccept(answer -> {
           switch (answer) {
             case UNKNOWN -> beingAsked.remove(voter);

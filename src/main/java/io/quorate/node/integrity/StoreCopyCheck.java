@@ -1,7 +1,7 @@
 package io.quorate.node.integrity;
 
-import io.quorate.base.Bookmark;
 import io.quorate.base.Bytes;
+import io.quorate.base.VerificationCursor;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Revision;
@@ -17,7 +17,8 @@ final class StoreCopyCheck {
   private StoreCopyCheck() {}
 
   /** The first contradiction among the rows; empty if there is none. */
-  static Optional<String> contradiction(StoreMeta meta, DiskView view, Bookmark bookmark) {
+  static Optional<String> contradiction(
+      StoreMeta meta, DiskView view, VerificationCursor bookmark) {
     // The check of a copy is never resumed, so it only shows that it advances.
     bookmark.beginScan();
     Revision last = Revision.START;

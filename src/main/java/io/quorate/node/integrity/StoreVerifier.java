@@ -1,14 +1,14 @@
 package io.quorate.node.integrity;
 
-import io.quorate.base.Bookmark;
-import io.quorate.base.Bookmark.Position;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.base.VerificationCursor;
+import io.quorate.base.VerificationCursor.Position;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.platform.isolation.Isolation;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.storage.lmdb.ChecksumVerifier;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.MetaRows;
@@ -139,7 +139,7 @@ public final class StoreVerifier {
       throws IOException, InterruptedException {
     InputStream in = process.getInputStream();
     String text = "";
-    for (long idle = 0; idle < LongWork.STUCK_AFTER.dividedBy(POLL); idle++) {
+    for (long idle = 0; idle < Progress.STUCK_AFTER.dividedBy(POLL); idle++) {
       if (process.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
         text =
             withoutPositions(
@@ -152,14 +152,14 @@ public final class StoreVerifier {
       text = withoutPositions(text + read, reached::add);
       if (!reached.isEmpty()) {
         Position last = reached.get(reached.size() - 1);
-        LongWork.OF_PROCESS.report("verifying the store", last.shareOf(100, SCANS), 100);
+        Progress.current().report("verifying the store", last.shareOf(100, SCANS), 100);
         progress.accept(last);
         idle = 0;
       }
     }
     throw new IOException(
         "the store cannot be verified: no progress for "
-            + LongWork.STUCK_AFTER.toMinutes()
+            + Progress.STUCK_AFTER.toMinutes()
             + " minutes");
   }
 
@@ -220,7 +220,8 @@ public final class StoreVerifier {
    * to reserve, whether the store is a copy, and where to begin.
    */
   public static void main(String[] args) {
-    Bookmark bookmark = new Bookmark(Position.decode(args[3]).orElseThrow(), printer(System.out));
+    VerificationCursor bookmark =
+        new VerificationCursor(Position.decode(args[3]).orElseThrow(), printer(System.out));
     System.exit(
         run(
             Path.of(args[0]),
@@ -245,7 +246,8 @@ public final class StoreVerifier {
   }
 
   /** Verifies in this process, and returns the exit status. */
-  static int run(Path storeDir, long mapBytes, boolean isCopy, Bookmark bookmark, PrintStream out) {
+  static int run(
+      Path storeDir, long mapBytes, boolean isCopy, VerificationCursor bookmark, PrintStream out) {
     out.println(BEGUN);
     out.flush();
     try {
@@ -287,14 +289,15 @@ public final class StoreVerifier {
             && !FormatVersions.isRefusal(String.valueOf(failure.getMessage())));
   }
 
-  private static Optional<ScrubStep.Finding> contradiction(DiskView view, Bookmark bookmark) {
+  private static Optional<ScrubStep.Finding> contradiction(
+      DiskView view, VerificationCursor bookmark) {
     return Optional.ofNullable(MetaRows.stateOf(view))
         .flatMap(state -> StoreCopyCheck.contradiction(state.meta(), view, bookmark))
         .map(what -> new ScrubStep.Finding(what, false));
   }
 
   /** The first finding of a whole pass of the scrub. */
-  private static Optional<ScrubStep.Finding> scrub(DiskView view, Bookmark bookmark) {
+  private static Optional<ScrubStep.Finding> scrub(DiskView view, VerificationCursor bookmark) {
     MetaRows.DiskState state = MetaRows.stateOf(view);
     Revision last = new Revision(state == null ? 0 : state.meta().revision(), Integer.MAX_VALUE);
     return scrub(view, last, bookmark, ScrubStep.Keys::new)
@@ -302,7 +305,10 @@ public final class StoreVerifier {
   }
 
   private static Optional<ScrubStep.Finding> scrub(
-      DiskView view, Revision last, Bookmark bookmark, Function<Bytes, ScrubStep.Position> table) {
+      DiskView view,
+      Revision last,
+      VerificationCursor bookmark,
+      Function<Bytes, ScrubStep.Position> table) {
     Position first = bookmark.beginScan();
     for (Bytes next = first == null ? null : first.next(); next != null; ) {
       ScrubStep step = ScrubStep.read(view, table.apply(next), last);

@@ -1,7 +1,7 @@
 package io.quorate.node.integrity;
 
-import io.quorate.base.Bookmark;
 import io.quorate.base.Sha256;
+import io.quorate.base.VerificationCursor;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
@@ -50,7 +50,7 @@ public final class SuspectMark {
   }
 
   /** Records that the store is intact up to {@code position}. */
-  static void saveProgress(Path storeDir, Bookmark.Position position) {
+  static void saveProgress(Path storeDir, VerificationCursor.Position position) {
     try {
       String text = identity(storeDir) + position.encode();
       DurableFile.replace(storeDir.resolve(VERIFIED), text.getBytes(StandardCharsets.US_ASCII));
@@ -60,15 +60,15 @@ public final class SuspectMark {
   }
 
   /** The saved position, if the store has not changed since; otherwise the start. */
-  static Bookmark.Position progress(Path storeDir) {
+  static VerificationCursor.Position progress(Path storeDir) {
     try {
       String text = Files.readString(storeDir.resolve(VERIFIED), StandardCharsets.US_ASCII);
       String identity = identity(storeDir);
-      return Bookmark.Position.decode(
+      return VerificationCursor.Position.decode(
               text.startsWith(identity) ? text.substring(identity.length()) : "")
-          .orElse(Bookmark.Position.START);
+          .orElse(VerificationCursor.Position.START);
     } catch (IOException none) {
-      return Bookmark.Position.START;
+      return VerificationCursor.Position.START;
     }
   }
 

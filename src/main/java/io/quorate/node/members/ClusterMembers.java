@@ -65,7 +65,6 @@ public record ClusterMembers(
     }
     out.putVarLong(removed.size());
     removed.forEach(out::putLong);
-    // Last, where earlier releases ignore it.
     return out.putLong(incarnation).toBytes();
   }
 

@@ -72,8 +72,6 @@ public final class MemberChanges {
     CompletionStage<CommandResponse> proposeChange(
         List<ConfChange.Step> voting, List<MemberChange.Step> steps, Requester requester);
 
-    CompletionStage<Requester> toName(Requester requester);
-
     <T> CompletionStage<T> retrying(
         Supplier<CompletionStage<T>> attempt, Predicate<EtcdException> again);
   }
@@ -174,8 +172,7 @@ public final class MemberChanges {
     return state.isLeader()
         ? promoteAtLeader(id)
         : cluster
-            .toName(requester)
-            .thenCompose(named -> cluster.askLeader(PeerRequest.PROMOTE, promoteRequest(id, named)))
+            .askLeader(PeerRequest.PROMOTE, promoteRequest(id, requester))
             .thenApply(
                 done -> new CommandResponse.Members(0, ClusterMembers.decode(done).members()));
   }

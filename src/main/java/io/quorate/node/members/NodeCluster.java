@@ -2,6 +2,7 @@ package io.quorate.node.members;
 
 import io.quorate.base.ByteReader;
 import io.quorate.base.Bytes;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.core.raft.ConfChange;
@@ -32,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,7 +63,6 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
   private final MemberThreads threads;
   private final RaftRequests requests;
   private final PeerCapabilities capabilities;
-  private final RootRequests rootRequests;
   private final MemberChanges changes;
   private final WipedDiskCheck wipedDiskCheck;
   private final VersionMonitor versions;
@@ -73,19 +74,20 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
 
   /**
    * @param promotions hears of promotions of learners
+   * @param format stores the format of the cluster, see {@link PeerCapabilities}
    */
   public NodeCluster(
       NodeSettings settings,
       MemberState state,
       MemberThreads threads,
       RaftRequests requests,
-      MemberChanges.PromotionListener promotions) {
+      MemberChanges.PromotionListener promotions,
+      UnaryOperator<ClusterFormat> format) {
     this.settings = settings;
     this.state = state;
     this.threads = threads;
     this.requests = requests;
-    this.capabilities = new PeerCapabilities(state, this, threads);
-    this.rootRequests = new RootRequests(state, requests, capabilities);
+    this.capabilities = new PeerCapabilities(state, this, threads, format);
     this.changes =
         new MemberChanges(
             settings.membership(), state, threads.clock(), this, promotions, Requester.MEMBER);
@@ -134,25 +136,17 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
 
   /**
    * The learner is asked each time, since only its flags tell: so any leader finds out, and none
-   * promotes a learner that does not respond. An earlier release responds with an error.
+   * promotes a learner that does not respond.
    */
   private CompletionStage<String> promoteUnlessReplica(long learner) {
-    PeerRouter open = router;
-    if (open == null || !isReachable(learner)) {
-      return CompletableFuture.completedFuture("not connected");
-    }
-    return open.ask(learner, PeerRequest.READ_REPLICA, Bytes.EMPTY, settings.requestTimeout())
-        .thenCompose(response ->
-            PeerRequest.hasResult(response)
-                    && new ByteReader(PeerRequest.unwrap(response)).getBoolean()
+    return askIfReachable(learner, PeerRequest.READ_REPLICA, Bytes.EMPTY, settings.requestTimeout())
+        .thenCompose(answer ->
+            new ByteReader(answer).getBoolean()
                 ? CompletableFuture.completedFuture("it is a read replica")
                 : changes.promote(learner).thenApply(members -> "done"));
   }
 
-  /**
-   * Sends {@code offer}, unless this member is stopping. The response does not matter; from an
-   * earlier release it is an error.
-   */
+  /** Sends {@code offer}, unless this member is stopping. The response does not matter. */
   public void offerToLead(long leader, LeaderPriority.Offer offer) {
     if (!stopping) {
       Duration timeout = settings.timing().electionTimeout();
@@ -160,20 +154,10 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
     }
   }
 
-  /**
-   * Asks whether the disks of {@code member} have room; fails without a response. An earlier
-   * release responds with an error. It counts as having room, since it raises the alarm if it has
-   * none.
-   */
+  /** Asks whether the disks of {@code member} have room; fails without a response. */
   public CompletionStage<Boolean> hasRoom(long member) {
-    PeerRouter open = router;
-    if (open == null || !isReachable(member)) {
-      return CompletableFuture.failedFuture(EtcdError.UNHEALTHY.exception());
-    }
-    return open.ask(member, PeerRequest.DISK_ROOM, Bytes.EMPTY, settings.requestTimeout())
-        .thenApply(response ->
-            !PeerRequest.hasResult(response)
-                || new ByteReader(PeerRequest.unwrap(response)).getBoolean());
+    return askIfReachable(member, PeerRequest.DISK_ROOM, Bytes.EMPTY, settings.requestTimeout())
+        .thenApply(answer -> new ByteReader(answer).getBoolean());
   }
 
   /** Names the member that should lead when this one stops, or {@link HardState#NOBODY}. */
@@ -232,29 +216,17 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
     return capabilities;
   }
 
-  /** Proposes what only root may request. */
-  public RootRequests rootRequests() {
-    return rootRequests;
-  }
-
   /** See {@link RaftRequests#readIndex()}. */
   @Override
   public CompletionStage<?> readIndex() {
     return requests.readIndex();
   }
 
-  /** See {@link RootRequests#proposeChange}. */
+  /** See {@link RaftRequests#proposeChange}. */
   @Override
   public CompletionStage<CommandResponse> proposeChange(
       List<ConfChange.Step> voting, List<MemberChange.Step> steps, Requester requester) {
-    return rootRequests.proposeChange(
-        voting, steps, settings.membership().learnersMax(), requester);
-  }
-
-  /** See {@link RootRequests#toName}. */
-  @Override
-  public CompletionStage<Requester> toName(Requester requester) {
-    return rootRequests.toName(requester);
+    return requests.proposeChange(voting, steps, settings.membership().learnersMax(), requester);
   }
 
   /** Membership changes that this member makes by itself. */

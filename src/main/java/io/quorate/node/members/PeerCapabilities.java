@@ -3,42 +3,41 @@ package io.quorate.node.members;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
-import io.quorate.base.FormatVersions;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
 
 /**
- * The latest version of the data directory that each other member reads, and the heap that it has,
- * so that this one proposes no entry at which another would stop. A member is asked once for each
- * connection, since it may have started with another release or heap. One that is down counts with
- * its last answer, and one that has never answered with the first version. Any thread.
+ * The latest format that each other member supports, and the heap that it has, so that this one
+ * proposes no entry at which another would stop. A member is asked once for each connection, since
+ * it may have started with another release or heap. One that is down counts with its last answer.
+ * Any thread.
  *
  * <p>An answer also has the member's clock, from which the time of the cluster follows. A member is
  * asked again while its clock differs from this one's, since either may have been set.
  */
 public final class PeerCapabilities {
+  private static final Logger LOG = FieldLogger.of(PeerCapabilities.class);
+
   /** How often new connections are looked for. */
   private static final Duration ASK_EVERY = Duration.ofSeconds(1);
 
   /** How long a member may take to answer. */
   private static final Duration ANSWER_WITHIN = Duration.ofSeconds(2);
-
-  /** A member that is connected for longer without an answer does not know the question. */
-  private static final Duration REPORT_WITHIN = Duration.ofSeconds(5);
-
-  private static final long UNREPORTED = 0;
 
   /** Clocks that differ by more are compared again, at most once in {@link #CLOCK_AGE_MAX}. */
   private static final long CLOCK_SKEW_MILLIS_MAX = 1_000;
@@ -61,31 +60,37 @@ public final class PeerCapabilities {
    * @param medianOffset the same for the median that the member knows
    */
   private record Report(
-      int version,
+      ClusterFormat format,
       long heapBytes,
       OptionalLong clockOffset,
       OptionalLong medianOffset,
-      long askedNanos) {
-    Report outdated() {
-      return new Report(FormatVersions.DATA_DIR, heapBytes, clockOffset, medianOffset, askedNanos);
-    }
-  }
+      long askedNanos) {}
 
   private final MemberState state;
   private final NodeCluster cluster;
   private final MemberThreads threads;
   private final ConcurrentHashMap<Long, Report> answers = new ConcurrentHashMap<>();
+  private final UnaryOperator<ClusterFormat> store;
+  private volatile ClusterFormat format = ClusterFormat.MINIMUM;
 
-  PeerCapabilities(MemberState state, NodeCluster cluster, MemberThreads threads) {
+  /**
+   * @param store raises the stored format to at least the given one, and returns it; blocks
+   */
+  PeerCapabilities(
+      MemberState state,
+      NodeCluster cluster,
+      MemberThreads threads,
+      UnaryOperator<ClusterFormat> store) {
+    this.store = store;
     this.threads = threads;
     this.state = state;
     this.cluster = cluster;
   }
 
-  /** What a member answers to {@link PeerRequest#FORMAT}. Earlier releases say less. */
+  /** What a member answers to {@link PeerRequest#FORMAT}. */
   public Bytes answer() {
     return new ByteWriter(24)
-        .putVarLong(FormatVersions.DATA_DIR_LATEST)
+        .putVarLong(ClusterFormat.LATEST.number())
         .putVarLong(Heap.MAX_BYTES)
         .putVarLong(threads.clock().unixMillis())
         .putVarLong(medianMillis())
@@ -97,20 +102,25 @@ public final class PeerCapabilities {
     threads.scheduleRepeatedly(ASK_EVERY, this::refresh);
   }
 
+  /** Reads the stored format, which is then at least the minimum. Blocks. */
+  public void recoverFormat() {
+    format = store.apply(format);
+  }
+
+  /** The format that the cluster has reached. It never falls, whichever members are missing. */
+  public ClusterFormat format() {
+    return format;
+  }
+
   /**
    * The smallest maximum heap of all members, with learners and this one. A member that has had no
    * chance to answer does not count, since a guess would limit the cluster until it starts.
-   *
-   * @param unreportedBytes the heap of a member of an earlier release, which reports none
    */
-  public long smallestHeapBytes(long unreportedBytes) {
+  public long smallestHeapBytes() {
     long smallest = Heap.MAX_BYTES;
     for (ClusterMember member : state.members()) {
       Report known = answers.get(member.id());
-      if (known != null || cluster.connectedFor(member.id()).compareTo(REPORT_WITHIN) > 0) {
-        long heap = known == null ? UNREPORTED : known.heapBytes();
-        smallest = Math.min(smallest, heap == UNREPORTED ? unreportedBytes : heap);
-      }
+      smallest = known == null ? smallest : Math.min(smallest, known.heapBytes());
     }
     return smallest;
   }
@@ -171,73 +181,55 @@ public final class PeerCapabilities {
     return Math.max(0, Math.abs(median - own) > CLOCK_SKEW_MILLIS_MAX ? median : own);
   }
 
-  /** Whether all members have answered that they read {@code version}; asks nobody. */
-  public boolean areKnownToRead(int version) {
-    for (ClusterMember member : state.members()) {
-      Report known = answers.get(member.id());
-      if (member.id() != state.memberId() && (known == null || known.version() < version)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Asks at once those whose answer is missing, such as a member that has just started. */
   public void refresh() {
-    var _ = allRead(FormatVersions.DATA_DIR);
-  }
-
-  /** Whether all members read {@code version} of the data directory; never fails. */
-  public CompletionStage<Boolean> allRead(int version) {
     List<Long> others =
         state.members().stream()
             .map(ClusterMember::id)
             .filter(id -> id != state.memberId())
             .toList();
     answers.keySet().retainAll(others);
-    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
-    for (long member : others) {
-      all = all.thenCombine(versionOf(member), (soFar, read) -> soFar && read >= version);
+    others.forEach(this::ask);
+    ClusterFormat reached =
+        format.raisedBy(
+            others.stream()
+                .map(id -> Optional.ofNullable(answers.get(id)).map(Report::format))
+                .toList());
+    if (reached != format) {
+      threads.readerPool().execute(() -> format = store.apply(reached));
     }
-    return all;
   }
 
-  private CompletionStage<Integer> versionOf(long member) {
+  private void ask(long member) {
     long now = threads.clock().nanoTime();
     Report known = answers.get(member);
-    if (known != null && (!cluster.isReachable(member) || isCurrent(known, member, now))) {
-      return CompletableFuture.completedFuture(known.version());
+    if (cluster.isReachable(member) && (known == null || !isCurrent(known, member, now))) {
+      cluster
+          .ask(member, PeerRequest.FORMAT, Bytes.EMPTY, ANSWER_WITHIN)
+          .thenAccept(answer -> answers.put(member, read(member, new ByteReader(answer), now)));
     }
-    return cluster
-        .askIfReachable(member, PeerRequest.FORMAT, Bytes.EMPTY, ANSWER_WITHIN)
-        .handle((answer, failure) -> {
-          if (failure != null) {
-            // An earlier release does not know the request. A slow member keeps its heap.
-            Report kept =
-                answers.computeIfPresent(
-                    member,
-                    (id, old) ->
-                        isOfConnection(old, id, threads.clock().nanoTime()) ? old : old.outdated());
-            return kept == null ? FormatVersions.DATA_DIR : kept.version();
-          }
-          ByteReader in = new ByteReader(answer);
-          int version = in.getVarInt();
-          long heap = in.isAtEnd() ? UNREPORTED : in.getVarLong();
-          boolean isLate = threads.clock().nanoTime() - now > CLOCK_DELAY_MAX.toNanos();
-          OptionalLong offset = known == null ? OptionalLong.empty() : known.clockOffset();
-          OptionalLong median = known == null ? OptionalLong.empty() : known.medianOffset();
-          if (!in.isAtEnd() && !isLate) {
-            long asked = TimeUnit.NANOSECONDS.toMillis(now);
-            offset = OptionalLong.of(in.getVarLong() - asked);
-            long theirs = in.isAtEnd() ? RevisionTimes.UNKNOWN : in.getVarLong();
-            median =
-                theirs == RevisionTimes.UNKNOWN
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(theirs - asked);
-          }
-          answers.put(member, new Report(version, heap, offset, median, now));
-          return version;
-        });
+  }
+
+  private Report read(long member, ByteReader in, long askedNanos) {
+    ClusterFormat supported = ClusterFormat.upTo(in.getVarInt());
+    OptionalLong none = OptionalLong.empty();
+    if (!supported.isSupported()) {
+      LOG.atError()
+          .addKeyValue("remote-peer-id", Long.toHexString(member))
+          .addKeyValue("oldest-supported-release", ClusterFormat.MINIMUM.release())
+          .log("peer runs a release that is too old; upgrade it");
+      return new Report(supported, Heap.MAX_BYTES, none, none, askedNanos);
+    }
+    long heap = in.getVarLong();
+    if (threads.clock().nanoTime() - askedNanos > CLOCK_DELAY_MAX.toNanos()) {
+      Report old = answers.getOrDefault(member, new Report(supported, heap, none, none, 0));
+      return new Report(supported, heap, old.clockOffset(), old.medianOffset(), askedNanos);
+    }
+    long asked = TimeUnit.NANOSECONDS.toMillis(askedNanos);
+    OptionalLong offset = OptionalLong.of(in.getVarLong() - asked);
+    long theirs = in.getVarLong();
+    OptionalLong median = theirs == RevisionTimes.UNKNOWN ? none : OptionalLong.of(theirs - asked);
+    return new Report(supported, heap, offset, median, askedNanos);
   }
 
   private boolean isCurrent(Report known, long member, long nowNanos) {
@@ -249,11 +241,7 @@ public final class PeerCapabilities {
             || age > DRIFT_CHECK_EVERY.toNanos()
             || (Math.abs(offset.getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX
                 && age > CLOCK_AGE_MAX.toNanos());
-    return isOfConnection(known, member, nowNanos)
-        && !(isClockDue && known.version() >= FormatVersions.DATA_DIR_WITH_TIMES);
-  }
-
-  private boolean isOfConnection(Report known, long member, long nowNanos) {
-    return cluster.connectedFor(member).toNanos() >= nowNanos - known.askedNanos();
+    boolean isOfConnection = cluster.connectedFor(member).toNanos() >= age;
+    return isOfConnection && !(isClockDue && known.format().isSupported());
   }
 }

@@ -105,11 +105,6 @@ public enum PeerRequest implements CodedEnum {
     return out.put(1).putVarLong(error.code().number()).putText(error.text()).toBytes();
   }
 
-  /** Whether {@code response} carries a result. */
-  static boolean hasResult(Bytes response) {
-    return response.at(0) == 0;
-  }
-
   /** The result that {@code response} carries; throws the error that it carries instead. */
   public static Bytes unwrap(Bytes response) {
     ByteReader in = new ByteReader(response);

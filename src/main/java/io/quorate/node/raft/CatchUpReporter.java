@@ -5,6 +5,7 @@ import io.quorate.core.raft.RaftCore;
 import io.quorate.core.raft.progress.Progress;
 import io.quorate.core.raft.progress.ProgressState;
 import io.quorate.platform.log.FieldLogger;
+import io.quorate.platform.log.ProgressMeter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

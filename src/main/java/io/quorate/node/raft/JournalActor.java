@@ -13,10 +13,8 @@ import io.quorate.storage.journal.LogReader;
 import io.quorate.storage.journal.LogRecovery;
 import io.quorate.storage.journal.ReplayThrottle;
 import io.quorate.storage.journal.SegmentedLog;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.function.IntConsumer;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.persistence.AbstractPersistentActor;
@@ -113,10 +111,8 @@ public final class JournalActor extends AbstractPersistentActor {
    * @param appliedIndex the last index that the store contains, or {@link LogRecovery#AS_COMMITTED}
    * @param tailBytesMax the most bytes of entries that are recovered into memory; earlier entries
    *     are read from the journal on demand
-   * @param raiseDataDir makes a version of the data directory durable before the log needs it, as
-   *     {@link RaftOwner#raiseDataDir}
    */
-  public record Settings(long appliedIndex, long tailBytesMax, IntConsumer raiseDataDir) {}
+  public record Settings(long appliedIndex, long tailBytesMax) {}
 
   /** An alias of the dispatcher, which the configuration of a member maps to a thread pool. */
   public static final String DISPATCHER = "quorate.journal.actor-dispatcher";
@@ -129,13 +125,11 @@ public final class JournalActor extends AbstractPersistentActor {
   private final ActorRef<? super Notice> receiver;
   private final JournalRegistry journals = JournalRegistry.get(getContext().getSystem());
   private final JournalRegistry.Recovering recovering;
-  private final DataDirVersion dataDirVersion;
   private @Nullable LogRecovery recovered;
   private long deletedTo;
 
   private JournalActor(Settings settings, ActorRef<? super Notice> receiver) {
     this.receiver = receiver;
-    this.dataDirVersion = new DataDirVersion(settings.raiseDataDir());
     this.recovered = new LogRecovery(settings.appliedIndex(), settings.tailBytesMax());
     this.recovering =
         new JournalRegistry.Recovering(settings.appliedIndex(), new ReplayThrottle(REPLAY_KIB_MAX));
@@ -235,13 +229,6 @@ public final class JournalActor extends AbstractPersistentActor {
   }
 
   private void append(Append request) {
-    try {
-      dataDirVersion.prepareFor(request.entries());
-    } catch (UncheckedIOException e) {
-      fail(e);
-      getContext().stop(getSelf());
-      return;
-    }
     write(
         new LogEvent.EntriesAppended(request.hardState(), request.firstIndex(), request.entries()),
         new Persisted(request.ticket()));

@@ -34,9 +34,7 @@ final class LogWriter {
     this.observer = dependencies.observer();
     JournalActor.Settings log =
         new JournalActor.Settings(
-            settings.store().appliedIndex(),
-            settings.limits().logTailBytes(),
-            dependencies.owner()::raiseDataDir);
+            settings.store().appliedIndex(), settings.limits().logTailBytes());
     this.journal =
         Adapter.actorOf(
             context,

@@ -55,7 +55,6 @@ public final class MemberState {
             incarnation,
             new StateSummary.Alarms(List.of(), List.of()),
             ClusterVersions.INITIAL,
-            false,
             0,
             appliedIndex,
             AppliedTerms.NONE);

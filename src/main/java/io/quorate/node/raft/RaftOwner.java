@@ -34,19 +34,6 @@ public interface RaftOwner {
   /** The log cannot be read or written any more. */
   void onFailure(Throwable cause);
 
-  /**
-   * Makes sure that the data directory has at least {@code version}, durably. On the thread that
-   * writes the log, which waits for it.
-   *
-   * @throws java.io.UncheckedIOException if the version cannot be written
-   */
-  void raiseDataDir(int version);
-
-  /**
-   * Returned by {@link #timeToLog} until every member is known to support timestamps in the log.
-   */
-  long NO_TIMES = -1;
-
-  /** The time of the cluster in seconds since 1970, 0 if it is unknown, or {@link #NO_TIMES}. */
+  /** The time of the cluster in seconds since 1970, or 0 if it is unknown. */
   long timeToLog();
 }

@@ -15,10 +15,12 @@ import java.util.List;
  * An idle cluster therefore logs nothing. Used by the RaftActor's thread.
  */
 final class TimeStamper {
+  private static final long NO_STAMP = -1;
+
   private final RaftOwner owner;
 
   // The last stamp, and the place in the log that it was meant for.
-  private long unixSeconds = RaftOwner.NO_TIMES;
+  private long unixSeconds = NO_STAMP;
   private long term;
   private long index;
 
@@ -33,12 +35,10 @@ final class TimeStamper {
     }
     if (raft.term() != term || raft.log().last() < index) {
       // The stamp was refused, or may have been lost with its term.
-      unixSeconds = RaftOwner.NO_TIMES;
+      unixSeconds = NO_STAMP;
     }
     long now = owner.timeToLog();
-    if (now <= RaftOwner.NO_TIMES
-        || now == unixSeconds
-        || commands.stream().noneMatch(CommandCodec::mayWriteKeys)) {
+    if (now == unixSeconds || commands.stream().noneMatch(CommandCodec::mayWriteKeys)) {
       return commands;
     }
     unixSeconds = now;

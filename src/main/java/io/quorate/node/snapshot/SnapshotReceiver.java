@@ -7,13 +7,12 @@ import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.node.raft.MemberState;
-import io.quorate.node.raft.ProgressMeter;
 import io.quorate.node.raft.RaftCommand;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.node.threads.RelayPool;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.ProgressMeter;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreImport;
 import io.quorate.storage.lmdb.StoreImports;
@@ -100,7 +99,7 @@ public final class SnapshotReceiver {
    * The last row of an interrupted snapshot. Fails while another transfer is running, and while the
    * disk has no room.
    *
-   * @param offer the estimated size of the snapshot in bytes; empty from an earlier release
+   * @param offer the estimated size of the snapshot in bytes
    */
   public CompletionStage<Bytes> partialSnapshot(Bytes offer) {
     if (!busy.compareAndSet(false, true)) {
@@ -109,8 +108,7 @@ public final class SnapshotReceiver {
     }
     return CompletableFuture.supplyAsync(
             () -> {
-              long bytes = offer.isEmpty() ? 0 : offer.longAt(0);
-              store.room().begin(bytes - store.disk().imports().suspendedBytes());
+              store.room().begin(offer.longAt(0) - store.disk().imports().suspendedBytes());
               return SnapshotCodec.encodeLastRow(findPartial());
             },
             threads.readerPool())
@@ -190,7 +188,7 @@ public final class SnapshotReceiver {
             .addKeyValue("resumed-after", header.resumed())
             .log("started receiving a snapshot");
       } else if (meter != null && meter.isDue(now)) {
-        LongWork.OF_PROCESS.advance();
+        threads.progress().advance();
         meter
             .progress(line(), into.countedBytes(), into.totalBytes(), now)
             .log(allRows ? "indexing a received snapshot" : "receiving a snapshot");

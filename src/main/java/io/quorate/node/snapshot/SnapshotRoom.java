@@ -12,9 +12,9 @@ import org.slf4j.Logger;
  * complete, so the disk needs room for both, and a snapshot that does not fit is refused before it
  * begins.
  *
- * <p>Its size is an estimate, which an earlier release does not send. A transfer that runs out of
- * room is given up, and the next one is accepted once more space is free. Since the snapshot may
- * shrink, the member also tries again after pauses that double. Thread-safe; may block.
+ * <p>Its size is an estimate. A transfer that runs out of room is given up, and the next one is
+ * accepted once more space is free. Since the snapshot may shrink, the member also tries again
+ * after pauses that double. Thread-safe; may block.
  */
 public final class SnapshotRoom {
   private static final Logger LOG = FieldLogger.of(SnapshotRoom.class);

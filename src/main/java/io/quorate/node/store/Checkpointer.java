@@ -8,12 +8,14 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
+import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreCopy;
 import io.quorate.storage.lmdb.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.Behavior;
@@ -402,8 +405,17 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private CompletionStage<Path> beginCopy() {
     try {
       Runnable checkRoom = space.admitCopy(store.copyBytes());
-      return ThrottledCopy.run(
-          store.beginDefragmentation(), checkRoom, dependencies.requests(), dependencies.threads());
+      StoreCopy copy = store.beginDefragmentation();
+      Executor pool = dependencies.threads().readerPool();
+      return BulkWorkThrottle.ofDisk(dependencies.requests(), dependencies.threads())
+          .repeat(
+              () -> {
+                checkRoom.run();
+                return copy.next();
+              },
+              pool)
+          .whenCompleteAsync((done, failure) -> copy.close(), pool)
+          .thenApply(done -> copy.dir());
     } catch (IOException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

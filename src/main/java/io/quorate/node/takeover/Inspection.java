@@ -11,7 +11,7 @@ import io.quorate.node.etcdformat.EtcdMember;
 import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.storage.lmdb.NativeLibraries;
 import io.quorate.storage.lmdb.StoreEstimate;
 import java.io.IOException;
@@ -217,7 +217,7 @@ final class Inspection implements AutoCloseable {
         member.estimate(bytes -> {
           rows++;
           eachRow.run();
-          LongWork.OF_PROCESS.report("inspecting etcd's data", bytes, member.storeBytes());
+          Progress.current().report("inspecting etcd's data", bytes, member.storeBytes());
         });
     storeBytes = estimate.fileBytes();
     spaces.add(

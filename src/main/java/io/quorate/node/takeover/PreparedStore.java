@@ -11,7 +11,7 @@ import io.quorate.node.takeover.PeerStatus.Store;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.SteadyOutput;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,6 +31,7 @@ final class PreparedStore {
 
   private final TakeoverDir dir;
   private final EtcdMember etcd;
+  private final Progress progress = Progress.current();
   private volatile Pending status;
 
   /** Keeps the store of an earlier attempt if it is current, since others may have committed it. */
@@ -117,7 +118,7 @@ final class PreparedStore {
     CRC32C checksum = new CRC32C();
     for (long offset = 0; offset < bytes; offset += CHUNK_BYTES) {
       checksum.update(read(offset));
-      LongWork.OF_PROCESS.report("reading the converted store", offset, bytes);
+      progress.report("reading the converted store", offset, bytes);
     }
     return new Store(incarnation, last, bytes, checksum.getValue());
   }

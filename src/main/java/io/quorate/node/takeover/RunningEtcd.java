@@ -7,7 +7,7 @@ import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.node.etcdformat.EtcdJson;
 import io.quorate.node.etcdformat.EtcdState;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -52,7 +52,7 @@ final class RunningEtcd {
 
   private RunningEtcd(TlsContext tls, Config settings, long storeBytes) {
     this.settings = settings;
-    this.hashWithin = LongWork.STUCK_AFTER.plusSeconds(storeBytes / HASH_BYTES_MIN);
+    this.hashWithin = Progress.STUCK_AFTER.plusSeconds(storeBytes / HASH_BYTES_MIN);
     this.tls = tls;
   }
 
@@ -114,7 +114,7 @@ final class RunningEtcd {
       Map<ClusterMember, Hash> hashes = new LinkedHashMap<>();
       try {
         for (ClusterMember member : members) {
-          LongWork.OF_PROCESS.report("comparing the hashes", hashes.size(), members.size());
+          Progress.current().report("comparing the hashes", hashes.size(), members.size());
           hashes.put(member, hash(member, revision));
         }
         if (areEqual(hashes, Hash::revision) && areEqual(hashes, Hash::compacted)) {

@@ -13,7 +13,7 @@ import io.quorate.node.etcdformat.EtcdState;
 import io.quorate.node.members.MembersClient;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.pekko.TemporarySystem;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -167,7 +167,7 @@ public final class Takeover {
               },
               bytes -> {
                 checkStop();
-                LongWork.OF_PROCESS.report("comparing the converted store", bytes, etcdBytes);
+                Progress.current().report("comparing the converted store", bytes, etcdBytes);
               });
       case NextStep.Wait wait ->
           await(
@@ -186,7 +186,7 @@ public final class Takeover {
       checkedStep = bytes / SPACE_CHECK_BYTES;
       checkSpace();
     }
-    LongWork.OF_PROCESS.report(message, bytes, total);
+    Progress.current().report(message, bytes, total);
   }
 
   /**
@@ -194,9 +194,9 @@ public final class Takeover {
    */
   private void await(String reason, boolean areAllPresent) {
     if (areAllPresent) {
-      LongWork.OF_PROCESS.advance();
+      Progress.current().advance();
     } else {
-      LongWork.OF_PROCESS.await();
+      Progress.current().await();
     }
     if (System.nanoTime() - loggedNanos >= LOG_EVERY.toNanos()) {
       loggedNanos = System.nanoTime();

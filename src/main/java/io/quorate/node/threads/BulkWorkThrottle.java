@@ -1,9 +1,12 @@
 package io.quorate.node.threads;
 
+import io.quorate.platform.threads.Failures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -112,5 +115,27 @@ public final class BulkWorkThrottle {
     CompletableFuture<T> afterPause = new CompletableFuture<>();
     timer.accept(pause, () -> afterPause.complete(result));
     return afterPause;
+  }
+
+  /** Runs {@code step} on {@code pool} until it returns false; fails with what it throws. */
+  public CompletableFuture<Void> repeat(BooleanSupplier step, Executor pool) {
+    CompletableFuture<Void> end = new CompletableFuture<>();
+    repeat(step, pool, end);
+    return end;
+  }
+
+  private void repeat(BooleanSupplier step, Executor pool, CompletableFuture<Void> end) {
+    var _ =
+        CompletableFuture.supplyAsync(() -> run(step::getAsBoolean), pool)
+            .thenCompose(paused -> paused)
+            .whenComplete((more, failure) -> {
+              if (failure != null) {
+                end.completeExceptionally(Failures.unwrap(failure));
+              } else if (more) {
+                repeat(step, pool, end);
+              } else {
+                end.complete(null);
+              }
+            });
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.node.threads;
 
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -14,12 +15,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
  *
  * @param system the actor system, for streams
  * @param readerPool a bounded pool for long reads, which may block
+ * @param progress that of the start of the member
  */
-public record MemberThreads(ActorSystem<?> system, Executor readerPool, Clock clock)
+public record MemberThreads(
+    ActorSystem<?> system, Executor readerPool, Clock clock, Progress progress)
     implements Executor {
   /** The threads of {@code system}. */
   public MemberThreads(ActorSystem<?> system, Clock clock) {
-    this(system, system.dispatchers().lookup(Dispatchers.readers()), clock);
+    this(system, system.dispatchers().lookup(Dispatchers.readers()), clock, Progress.current());
   }
 
   /** Runs {@code task}, which must not block, on the shared threads. */

@@ -30,19 +30,16 @@ public final class FreePorts {
 
   // Below the ephemeral ports, which begin at 49152 on macOS and Windows.
   private static final int UNBOUND_PORT_MIN = 20_000;
-  private static final int UNBOUND_PAIRS = 5_000;
+  private static final int UNBOUND_PORTS = 10_000;
 
   private static final Map<Integer, Socket> RESERVED = new LinkedHashMap<>();
 
   /** Begins at random, so that processes rarely choose the same ports. */
-  private static int lastPair = ThreadLocalRandom.current().nextInt(UNBOUND_PAIRS);
+  private static int lastUnbound = ThreadLocalRandom.current().nextInt(UNBOUND_PORTS);
 
   private FreePorts() {}
 
-  /**
-   * Reserves distinct ports of 127.0.0.1, each with the next port, on which the fleet of an earlier
-   * release listens.
-   */
+  /** Reserves distinct ports of 127.0.0.1. */
   public static List<Integer> find(int count) throws IOException {
     return find(count, OperatingSystem.CURRENT);
   }
@@ -52,11 +49,11 @@ public final class FreePorts {
     List<Integer> ports = new ArrayList<>();
     for (int left = TRIES_MAX; ports.size() < count; ) {
       try {
-        ports.add(reservePair(staysBound ? 0 : nextUnbound()));
-      } catch (IOException | IllegalArgumentException e) {
+        ports.add(reserve(staysBound ? 0 : nextUnbound()));
+      } catch (IOException e) {
         if (--left == 0) {
           release(ports);
-          throw new IOException("no two consecutive free ports: " + e.getMessage(), e);
+          throw new IOException("no free port: " + e.getMessage(), e);
         }
       }
     }
@@ -71,28 +68,12 @@ public final class FreePorts {
 
   /** Ends the reservations of {@code ports}. Ignores those that have none. */
   public static synchronized void release(List<Integer> ports) {
-    for (int port : ports) {
-      if (RESERVED.containsKey(port)) {
-        unbind(port);
-        unbind(port + 1);
-      }
-    }
+    ports.forEach(FreePorts::unbind);
   }
 
   private static int nextUnbound() {
-    lastPair = (lastPair + 1) % UNBOUND_PAIRS;
-    return UNBOUND_PORT_MIN + 2 * lastPair;
-  }
-
-  private static int reservePair(int wanted) throws IOException {
-    int port = reserve(wanted);
-    try {
-      reserve(port + 1);
-      return port;
-    } catch (IOException | IllegalArgumentException e) {
-      unbind(port);
-      throw e;
-    }
+    lastUnbound = (lastUnbound + 1) % UNBOUND_PORTS;
+    return UNBOUND_PORT_MIN + lastUnbound;
   }
 
   private static int reserve(int port) throws IOException {
@@ -105,7 +86,7 @@ public final class FreePorts {
       socket.setReuseAddress(true);
       RESERVED.put(socket.getLocalPort(), socket);
       return socket.getLocalPort();
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException e) {
       socket.close();
       throw e;
     }

@@ -5,7 +5,6 @@ import io.quorate.core.statemachine.ClusterVersion;
 import io.quorate.core.statemachine.ClusterVersions;
 import io.quorate.core.statemachine.Requester;
 import io.quorate.core.statemachine.StateMachineCommand;
-import io.quorate.node.members.RootRequests;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.EtcdExceptions;
 import io.quorate.platform.log.FieldLogger;
@@ -23,15 +22,13 @@ final class Downgrade {
   private static final Logger LOG = FieldLogger.of(Downgrade.class);
 
   private final RaftRequests requests;
-  private final RootRequests rootRequests;
   private final Supplier<ClusterVersions> versions;
 
   /**
    * @param versions returns the applied versions
    */
-  Downgrade(RaftRequests requests, RootRequests rootRequests, Supplier<ClusterVersions> versions) {
+  Downgrade(RaftRequests requests, Supplier<ClusterVersions> versions) {
     this.requests = requests;
-    this.rootRequests = rootRequests;
     this.versions = versions;
   }
 
@@ -77,8 +74,8 @@ final class Downgrade {
 
   private CompletionStage<ClusterVersion> set(
       Requester requester, Optional<ClusterVersion> target) {
-    return rootRequests
-        .propose(requester, new StateMachineCommand.SetDowngrade(target))
+    return requests
+        .proposeRequested(requester, new StateMachineCommand.SetDowngrade(target))
         .thenApply(done -> versions.get().current());
   }
 }

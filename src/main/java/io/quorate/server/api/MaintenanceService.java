@@ -86,11 +86,7 @@ record MaintenanceService(
   static GrpcService<Maintenance> of(
       Node node, Authenticator authenticator, String version, CallQueue scans) {
     StateQuota alarmQuota = HeapGuard.alarms(node.state(), node.requests());
-    Downgrade downgrade =
-        new Downgrade(
-            node.requests(),
-            node.cluster().rootRequests(),
-            () -> node.state().summary().versions());
+    Downgrade downgrade = new Downgrade(node.requests(), () -> node.state().summary().versions());
     return new GrpcService<Maintenance>(
             Maintenance.description,
             MaintenanceHandlerFactory::partial,
@@ -137,12 +133,8 @@ record MaintenanceService(
         SnapshotParts.STALL_MAX);
   }
 
-  /** Up to 0.3.0, Quorate's client names no format, and its tools read only that of the store. */
   private static boolean wantsEtcdFormat(Call call) {
-    String format = call.context().metadata("quorate-snapshot-format");
-    return format == null
-        ? !"quorate-client".equals(call.context().metadata("user-agent"))
-        : !format.equals("native");
+    return !"native".equals(call.context().metadata("quorate-snapshot-format"));
   }
 
   /** Quorate's storage follows the cluster version at once. */
@@ -251,7 +243,7 @@ record MaintenanceService(
             Requester requester = authenticator.requester(call.context());
             StateMachineCommand command = StateMachineCommand.ChangeAlarm.of(raise, alarm);
             yield alarmQuota
-                .withRoomFor(adds ? 1 : 0, () -> cluster.rootRequests().propose(requester, command))
+                .withRoomFor(adds ? 1 : 0, () -> requests.proposeRequested(requester, command))
                 .thenApply(response -> ((CommandResponse.Alarms) response).alarms());
           }
         };

@@ -76,7 +76,7 @@ public final class ConfigResolver {
     List<EtcdUrl> httpUrls = optionalUrls(Flag.LISTEN_CLIENT_HTTP_URLS);
     ServerConfig.Urls urls = urls(httpUrls);
     InitialCluster cluster = new InitialCluster(values);
-    cluster.check();
+    cluster.refuseConflictingFlags();
     Optional<RegistrySettings> registry = RegistrySettings.of(values, workingDir);
     checkTiming();
     checkAdvertised();

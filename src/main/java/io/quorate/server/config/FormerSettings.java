@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gives each {@link FormerFlag} its effect. Up to 0.4.0, a member ignored them as variables and in
- * the file, so neither a conflict nor an unusable value may prevent the start.
+ * Gives each {@link FormerFlag} its effect. As a variable or in the file, neither a conflict nor an
+ * unusable value prevents the start.
  */
 public final class FormerSettings {
   private FormerSettings() {}

@@ -38,7 +38,7 @@ public final class InitialCluster {
   }
 
   /** Refuses flags that determine the members in more than one way. */
-  void check() throws ConfigException {
+  void refuseConflictingFlags() throws ConfigException {
     boolean listed = isGiven(Flag.INITIAL_CLUSTER);
     boolean srv = isGiven(Flag.DISCOVERY_SRV);
     if (isGiven(Flag.STATEFUL_SET)) {

@@ -137,7 +137,11 @@ public final class TlsFlags {
             "KeyFile and CertFile must both be present[key: %s, cert: %s]");
     boolean auto = values.isTrue(side.flag("auto-tls"));
     if (auto && own.isPresent()) {
-      LOG.warn("ignoring {} auto TLS since certs given", side.noun());
+      if (side.noun().equals("peer")) {
+        LOG.warn("ignoring peer auto TLS since certs given");
+      } else {
+        LOG.warn("ignoring client auto TLS since certs given");
+      }
     }
     boolean selfSigned = auto && own.isEmpty();
     long years = values.number(Flag.SELF_SIGNED_CERT_VALIDITY);

@@ -1,13 +1,10 @@
 package io.quorate.server.config;
 
 import io.quorate.base.BadValueException;
-import io.quorate.base.RawText;
+import io.quorate.platform.files.TextFiles;
+import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -20,49 +17,28 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
 import org.yaml.snakeyaml.tokens.Token;
 
 /**
- * Parses YAML as etcd's library does, where SnakeYAML differs: a byte order mark selects UTF-16,
- * tabs separate tokens, and only the first document counts.
+ * Parses YAML as etcd's library does, where SnakeYAML differs: tabs separate tokens, and only the
+ * first document counts.
  */
 final class YamlDocument {
-  private static final String BYTE_ORDER_MARK = "\ufeff";
-
   private YamlDocument() {}
 
   /** The root of the first document; empty if there is none. */
   static Optional<Node> parse(byte[] file) throws BadValueException {
-    String text = decode(file);
-    text = withoutTabs(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text);
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
     try {
+      String text = withoutTabs(TextFiles.decode(file));
       Iterator<Node> documents = new Yaml(options).composeAll(new StringReader(text)).iterator();
       return documents.hasNext() ? Optional.of(documents.next()) : Optional.empty();
+    } catch (IOException e) {
+      throw new BadValueException("not valid UTF-8; save the file with this encoding");
     } catch (MarkedYAMLException e) {
       int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine() + 1;
       throw new BadValueException("line " + line + ": " + e.getProblem());
     } catch (YAMLException e) {
       throw new BadValueException(String.valueOf(e.getMessage()));
     }
-  }
-
-  private static String decode(byte[] file) throws BadValueException {
-    int start = file.length < 2 ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(file).getShort());
-    if (start == 0xfeff || start == 0xfffe) {
-      try {
-        return StandardCharsets.UTF_16.newDecoder().decode(ByteBuffer.wrap(file)).toString();
-      } catch (CharacterCodingException e) {
-        throw new BadValueException("it begins as UTF-16, but is not valid UTF-16");
-      }
-    }
-    String text = RawText.of(file);
-    List<String> lines = text.lines().toList();
-    for (int at = 0; at < lines.size(); at++) {
-      if (!RawText.isUtf8(lines.get(at)) || lines.get(at).indexOf('\0') >= 0) {
-        throw new BadValueException(
-            "line " + (at + 1) + ": not valid UTF-8; save the file with this encoding");
-      }
-    }
-    return text;
   }
 
   /**

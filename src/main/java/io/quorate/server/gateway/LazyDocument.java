@@ -16,7 +16,8 @@ final class LazyDocument implements BodyPart {
   private @Nullable BodyPart document;
 
   /**
-   * @param message a message with its prefix, whose length was reserved in {@code memory}
+   * @param message a response with its gRPC length prefix; its size is already charged to {@code
+   *     memory}
    */
   LazyDocument(MessageType type, BodyPart message, StreamMemory memory) {
     this.type = type;

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Such a token gets an entry of its own at its first use, so that it keeps no other one alive.
  *
  * <p>A login that a change of users has overtaken must not revive a revoked secret, so it counts
- * only at the revision that it names. Version 0.4.0 remembers the whole token in any case, which
- * nobody can guess because of the nonce.
+ * only at the revision that it names.
  */
 final class SimpleTokens implements TokenProvider {
   /** The heap that a token takes, rounded up. */
@@ -38,7 +37,7 @@ final class SimpleTokens implements TokenProvider {
 
   /**
    * The most entries. Other members can fill the table if they do not know how full it is, because
-   * they restart again and again, or run version 0.4.0.
+   * they restart again and again.
    */
   static final int TOKENS_MAX = (int) (MemoryLimits.usersBytes(Heap.MAX_BYTES) / TOKEN_BYTES);
 

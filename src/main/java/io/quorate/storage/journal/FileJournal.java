@@ -126,9 +126,14 @@ public final class FileJournal extends AsyncWriteJournal {
           JournalRegistry.Recovering actor = journals.recovering(persistenceId);
           Replay replay =
               new Replay(persistenceId, replayCallback, actor == null ? null : actor.throttle());
-          new JournalScan(log(), persistenceId, fromSequenceNr, toSequenceNr, max, replay)
-              .run(actor == null ? 0 : actor.appliedIndex());
-          return done();
+          var scan =
+              new JournalScan(log(), persistenceId, fromSequenceNr, toSequenceNr, max, replay);
+          return journals
+              .progress()
+              .call(() -> {
+                scan.run(actor == null ? 0 : actor.appliedIndex());
+                return done();
+              });
         },
         replayDispatcher);
   }

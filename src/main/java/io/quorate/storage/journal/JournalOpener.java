@@ -1,6 +1,6 @@
 package io.quorate.storage.journal;
 
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.file.Path;
@@ -149,7 +149,7 @@ final class JournalOpener {
     @Nullable Segment previous = null;
     for (int i = 0; i < paths.size(); i++) {
       previous = scan(paths.get(i), previous, i == paths.size() - 1);
-      LongWork.OF_PROCESS.report("reading the log", i + 1, paths.size());
+      Progress.current().report("reading the log", i + 1, paths.size());
     }
     checkSyncedOffset(previous);
     if (previous != null) {

@@ -1,6 +1,7 @@
 package io.quorate.storage.journal;
 
 import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,6 +27,7 @@ public final class JournalRegistry implements Extension {
   private final ConcurrentMap<String, Recovering> recovering = new ConcurrentHashMap<>();
   private volatile SegmentedLog.WriteObserver writeObserver = (bytes, writeNanos, syncNanos) -> {};
   private volatile @Nullable DiskSpace space;
+  private volatile Progress progress = new Progress();
   private volatile Opener opener = SegmentedLog::open;
 
   /** Opens a log; the simulator has a device of its own. */
@@ -86,6 +88,15 @@ public final class JournalRegistry implements Extension {
     space = account;
   }
 
+  /** Counts the recovery of logs in {@code start}. */
+  public void reportTo(Progress start) {
+    progress = start;
+  }
+
+  Progress progress() {
+    return progress;
+  }
+
   void openWith(Opener other) {
     opener = other;
   }
@@ -106,7 +117,7 @@ public final class JournalRegistry implements Extension {
   }
 
   SegmentedLog open(JournalSettings settings, JournalDisk disk) throws IOException {
-    SegmentedLog log = opener.open(settings, disk);
+    SegmentedLog log = progress.call(() -> opener.open(settings, disk));
     log.observeWrites(
         (bytes, writeNanos, syncNanos) -> writeObserver.written(bytes, writeNanos, syncNanos));
     DiskSpace account = space;

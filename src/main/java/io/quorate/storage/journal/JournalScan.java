@@ -1,6 +1,6 @@
 package io.quorate.storage.journal;
 
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
@@ -103,7 +103,7 @@ final class JournalScan {
 
   private void scan(Segment segment, long offset) throws IOException {
     List<Segment> all = log.state().segments();
-    LongWork.OF_PROCESS.report("recovering the log", all.indexOf(segment), all.size());
+    Progress.current().report("recovering the log", all.indexOf(segment), all.size());
     try (RecordReader reader = log.read(segment, offset)) {
       while (left > 0 && reader.next()) {
         if (reader.type() == RecordBuffer.Type.WRITES) {

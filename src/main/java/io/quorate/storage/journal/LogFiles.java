@@ -2,7 +2,7 @@ package io.quorate.storage.journal;
 
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +88,7 @@ public final class LogFiles {
   /** Reads all events, also those of entries that a checkpoint contains. */
   public void read(Visitor visitor) throws IOException {
     for (Segment segment : state.segments()) {
-      LongWork.OF_PROCESS.report("reading the entries of the log", 0, 0);
+      Progress.current().report("reading the entries of the log", 0, 0);
       visitor.segment(segment.path());
       try (RecordReader reader =
           new RecordReader(

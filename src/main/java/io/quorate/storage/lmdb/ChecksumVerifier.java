@@ -1,7 +1,7 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.Bookmark;
 import io.quorate.base.Bytes;
+import io.quorate.base.VerificationCursor;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
 import io.quorate.core.mvcc.DiskView.RevisionCursor;
@@ -40,7 +40,7 @@ public final class ChecksumVerifier {
    * @throws IOException when the directory cannot be read
    */
   public static <T> Optional<T> verify(
-      Path dir, long mapBytes, Bookmark bookmark, Function<DiskView, Optional<T>> check)
+      Path dir, long mapBytes, VerificationCursor bookmark, Function<DiskView, Optional<T>> check)
       throws IOException {
     LmdbGeneration generation = new LmdbGeneration(GenerationDirs.openCurrent(dir), mapBytes);
     generation.retain();
@@ -57,13 +57,14 @@ public final class ChecksumVerifier {
   }
 
   /** Verifies {@code view} of an open store, in {@code generation}; returns the number of rows. */
-  static long rows(LmdbGeneration generation, LmdbView view, Bookmark bookmark) {
+  static long rows(LmdbGeneration generation, LmdbView view, VerificationCursor bookmark) {
     // The revisions come first, since their scan reads ahead. The keys refer to them in another
     // order, and would wait for each page that is not in the page cache.
     return sources(generation, view, bookmark) + derived(generation, view, bookmark);
   }
 
-  private static long sources(LmdbGeneration generation, LmdbView view, Bookmark bookmark) {
+  private static long sources(
+      LmdbGeneration generation, LmdbView view, VerificationCursor bookmark) {
     try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
       return revisions(view, new Count("revs", generation.revs(), txn, bookmark))
           + raw(
@@ -73,7 +74,8 @@ public final class ChecksumVerifier {
     }
   }
 
-  private static long derived(LmdbGeneration generation, LmdbView view, Bookmark bookmark) {
+  private static long derived(
+      LmdbGeneration generation, LmdbView view, VerificationCursor bookmark) {
     try (Txn<ByteBuffer> txn = generation.env().txnRead()) {
       return keys(view, new Count("keys", generation.keys(), txn, bookmark))
           + raw(
@@ -83,7 +85,7 @@ public final class ChecksumVerifier {
 
   /**
    * Compares the number of rows that a scan reads with the number that LMDB reports: corrupt pages
-   * may form a cycle. It begins where its {@link Bookmark} says.
+   * may form a cycle. It begins where its {@link VerificationCursor} says.
    */
   private static final class Count {
     /** The rows between two positions of the bookmark. */
@@ -91,13 +93,13 @@ public final class ChecksumVerifier {
 
     private final String table;
     private final long entries;
-    private final Bookmark bookmark;
+    private final VerificationCursor bookmark;
     private final Bytes from;
     private final boolean isDue;
     private long read;
 
-    Count(String table, Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, Bookmark bookmark) {
-      Bookmark.Position first = bookmark.beginScan();
+    Count(String table, Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, VerificationCursor bookmark) {
+      VerificationCursor.Position first = bookmark.beginScan();
       this.table = table;
       this.entries = dbi.stat(txn).entries;
       this.bookmark = bookmark;

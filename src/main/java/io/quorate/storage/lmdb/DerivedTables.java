@@ -7,7 +7,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.AttachedKeys;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,7 +142,7 @@ public final class DerivedTables {
           if (more) {
             RevisionRow row = cursor.row();
             reached = row.revision();
-            LongWork.OF_PROCESS.report("checking the keys against the revisions", row.main(), end);
+            Progress.current().report("checking the keys against the revisions", row.main(), end);
             if (selected.test(view, row)) {
               batch.add(row);
               bytes += row.countedBytes();
@@ -172,7 +172,7 @@ public final class DerivedTables {
         try (Cursor<ByteBuffer> cursor = table.openCursor(txn)) {
           for (boolean at = cursor.first(); at && removed[0] < BATCH_ROWS_MAX; at = cursor.next()) {
             try {
-              LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
+              Progress.current().report("rebuilding the keys", 0, 0);
               decoder.accept(cursor.key(), cursor.val());
             } catch (CorruptStoreException e) {
               cursor.delete();
@@ -224,7 +224,7 @@ public final class DerivedTables {
           DiskView.KeyCursor cursor = view.keys(from, null)) {
         long bytes = 0;
         while (more && batch.size() < BATCH_ROWS_MAX && bytes < BATCH_BYTES_MAX) {
-          LongWork.OF_PROCESS.report("rebuilding the keys", 0, 0);
+          Progress.current().report("rebuilding the keys", 0, 0);
           more = cursor.next();
           RevisionRow row = more && !cursor.isTombstone() ? cursor.row(false) : null;
           if (row != null && row.kv().lease() != 0 && lacksRow(view, row)) {

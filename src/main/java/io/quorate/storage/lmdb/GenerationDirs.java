@@ -30,12 +30,11 @@ final class GenerationDirs {
   /** Version 1 of the data directory may have such a copy, made for a snapshot. */
   private static final String SNAPSHOT_COPY = "copy-";
 
-  /** A folder that could not be deleted yet. Earlier releases remove it as a copy. */
+  /** A folder that could not be deleted yet. */
   private static final String DELETED = SNAPSHOT_COPY + "deleted-";
 
   private static final String IMPORT = "import-";
 
-  /** Release 0.1.0 removes it at its start, since it cannot resume the import. */
   private static final String PARTIAL = IMPORT + "partial";
 
   /** An incomplete import of release 0.1.0. */

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
@@ -57,7 +56,7 @@ public final class LmdbStore implements AutoCloseable {
   private volatile KeyCount keyCount = KeyCount.EMPTY;
   private volatile LongConsumer commitObserver = nanos -> {};
   private volatile Consumer<Optional<Path>> fileObserver = file -> {};
-  private volatile Supplier<ValuePieces.Rule> splitting = () -> ValuePieces.Rule.NEVER;
+  private volatile ValuePieces.Rule splitting = ValuePieces.Rule.NEVER;
 
   /**
    * Opens the store in {@code dir}, an existing directory, or creates it there. Removes the rows of
@@ -306,8 +305,8 @@ public final class LmdbStore implements AutoCloseable {
     announceFile();
   }
 
-  /** Sets the rule for large values, which each checkpoint asks for on the writer's thread. */
-  public void splitValues(Supplier<ValuePieces.Rule> rule) {
+  /** Sets the rule for large values. */
+  public void splitValues(ValuePieces.Rule rule) {
     splitting = rule;
   }
 
@@ -344,7 +343,7 @@ public final class LmdbStore implements AutoCloseable {
     KeyCount count = keyCount.plus(memtable);
     into.write(
         txn -> {
-          writer.putMemtable(txn, memtable, splitting.get());
+          writer.putMemtable(txn, memtable, splitting);
           writer.putState(txn, state);
           writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
           writer.putTable(txn, SystemTable.META, MetaRows.KEY_COUNT, count.rowFor(state));

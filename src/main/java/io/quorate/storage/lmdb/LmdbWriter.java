@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
-import org.lmdbjava.GetOp;
 import org.lmdbjava.Txn;
 
 /** Writes rows into one generation. Used by the writer's thread, within its transactions. */
@@ -63,24 +62,13 @@ final class LmdbWriter {
 
   /** Writes the metadata; call it last, since its version depends on the other rows. */
   void putState(Txn<ByteBuffer> txn, StoreMeta state) {
-    Bytes encoded =
-        state.encode(
-            hasRows(txn, SystemTable.AUTH),
-            hasRowsAbove(txn, state.revision()),
-            hasRows(txn, SystemTable.TIME));
+    Bytes encoded = state.encode(hasRowsAbove(txn, state.revision()));
     putMeta(txn, MetaRows.STATE, pieces.exist(txn) ? ValuePieces.marked(encoded) : encoded);
   }
 
   private boolean hasRowsAbove(Txn<ByteBuffer> txn, long revision) {
     try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
       return cursor.last() && LmdbKeys.main(cursor.key()) > revision;
-    }
-  }
-
-  private boolean hasRows(Txn<ByteBuffer> txn, SystemTable table) {
-    try (Cursor<ByteBuffer> cursor = generation.systemTables().openCursor(txn)) {
-      return cursor.get(keys.ofTable(table, Bytes.EMPTY), GetOp.MDB_SET_RANGE)
-          && LmdbKeys.isOf(cursor.key(), table);
     }
   }
 

@@ -9,7 +9,7 @@ import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.core.statemachine.StoreMeta;
-import io.quorate.platform.log.LongWork;
+import io.quorate.platform.log.Progress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,12 +80,12 @@ final class Rollback {
     // A row does not link to a compacted tombstone, which therefore could not get its key back.
     while (store.compactionProgress().finished() < state.compacted()) {
       store.compact(state.compacted(), COMPACTION_ROWS_MAX);
-      LongWork.OF_PROCESS.report("finishing a compaction", store.diskBytes(), 0);
+      Progress.current().report("finishing a compaction", store.diskBytes(), 0);
     }
     long diskBytes = store.diskBytes();
     while (isUnfinished()) {
       diskBytes = step(state, diskBytes);
-      LongWork.OF_PROCESS.report("removing an unfinished write", diskBytes, 0);
+      Progress.current().report("removing an unfinished write", diskBytes, 0);
     }
     return diskBytes;
   }

@@ -1,7 +1,7 @@
 package io.quorate.storage.lmdb;
 
-import io.quorate.base.Bookmark;
 import io.quorate.base.Bytes;
+import io.quorate.base.VerificationCursor;
 import io.quorate.core.mvcc.DiskView.KeyCursor;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.ClusterVersion;
@@ -55,7 +55,7 @@ final class SnapshotStatusReader implements AutoCloseable {
   SnapshotFile.SnapshotStatus status(LongConsumer progress) throws BadSnapshotException {
     return read((state, view) -> {
       long hash = hash(progress);
-      ChecksumVerifier.rows(generation, view, Bookmark.of(at -> {}));
+      ChecksumVerifier.rows(generation, view, VerificationCursor.of(at -> {}));
       return new SnapshotFile.SnapshotStatus(
           hash, state.revision(), countKeys(view), bytes, ClusterVersion.SUPPORTED.withPatch());
     });
@@ -67,7 +67,7 @@ final class SnapshotStatusReader implements AutoCloseable {
       ChecksumVerifier.rows(
           generation,
           view,
-          Bookmark.of(at -> progress.accept(at.shareOf(bytes, ChecksumVerifier.SCANS))));
+          VerificationCursor.of(at -> progress.accept(at.shareOf(bytes, ChecksumVerifier.SCANS))));
       return state.revision();
     });
   }

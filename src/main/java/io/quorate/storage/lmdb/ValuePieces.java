@@ -3,6 +3,7 @@ package io.quorate.storage.lmdb;
 import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.FormatVersions;
 import io.quorate.core.mvcc.Revision;
 import java.nio.ByteBuffer;
@@ -23,8 +24,7 @@ import org.lmdbjava.Txn;
  */
 public final class ValuePieces {
   /**
-   * When a checkpoint splits values. Earlier releases cannot open a store with pieces, so that is
-   * avoided while the search is short.
+   * When a checkpoint splits values, which is not worth it while the search is short.
    *
    * @param wholeBytesMax values up to this size are never split
    * @param freeBytesMin no value is split while the free pages take less
@@ -50,11 +50,11 @@ public final class ValuePieces {
     this.kernel = kernel;
   }
 
-  /** The metadata {@code state} as a store with pieces has it, which earlier releases refuse. */
+  /** The metadata {@code state} as a store with pieces has it. */
   static Bytes marked(Bytes state) {
     return new ByteWriter(state.size())
         .put(FormatVersions.STORE_WITH_PIECES)
-        .putText(FormatVersions.PIECES_READER)
+        .putText(ClusterFormat.PIECES.release())
         .putBytes(state)
         .toBytes();
   }

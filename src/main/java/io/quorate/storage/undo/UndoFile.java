@@ -103,19 +103,15 @@ public record UndoFile(
   }
 
   static Bytes summary(long cluster, Span span, Written written, long valueBytes) {
-    int format =
-        span.evicted().isEmpty() ? FormatVersions.UNDO : FormatVersions.UNDO_WITH_EVICTIONS;
-    ByteWriter out = new ByteWriter(64).put(format).putLong(cluster);
+    ByteWriter out = new ByteWriter(64).put(FormatVersions.UNDO_WITH_EVICTIONS).putLong(cluster);
     List.of(span.from(), span.to())
         .forEach(end -> out.putVarLong(end.main()).putVarLong(end.sub()));
     out.putVarLong(written.first()).putVarLong(written.last()).putVarLong(valueBytes);
     out.putBytes(span.times());
-    if (format != FormatVersions.UNDO) {
-      out.putVarLong(span.evicted().size());
-      span.evicted()
-          .forEach((prefix, last) ->
-              out.putBytes(prefix).putVarLong(last.revision()).putVarLong(last.deletion()));
-    }
+    out.putVarLong(span.evicted().size());
+    span.evicted()
+        .forEach((prefix, last) ->
+            out.putBytes(prefix).putVarLong(last.revision()).putVarLong(last.deletion()));
     span.excluded().forEach(out::putBytes);
     return out.toBytes();
   }

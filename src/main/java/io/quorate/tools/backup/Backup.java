@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -190,52 +189,27 @@ public final class Backup {
     if (!listing.hasPolicy()) {
       losses.markEarlierLosses(listing, id);
     }
-    if (listing.hasPolicy() || flags.setsAny()) {
-      return runOrMakeRoom(expiry, Optional.empty(), id);
-    }
-    if (expiry.isOwnTarget(id, clock.instant())) {
-      return runOrMakeRoom(expiry, Optional.of(Retention.DEFAULT), id);
-    }
-    PendingPolicy pending =
-        PendingPolicy.before(PendingPolicy.read(target), files.listing(), id, clock.instant());
-    // A run that fails counts as well, since the target may be full.
-    record(pending);
-    List<BackupPart> own = new ArrayList<>();
-    target.announceTo(part -> {
-      own.add(part);
-      record(pending.with(own));
-    });
-    return runOrMakeRoom(
-        expiry, pending.policy(files.listing(), id, clock.instant(), baseEvery), id);
-  }
-
-  private void record(PendingPolicy pending) {
+    // Nobody knows how long the backups of a target without a policy are needed.
+    boolean isNew = !listing.hasPolicy() && !flags.setsAny() && listing.parts().isEmpty();
     try {
-      if (!files.listing().hasPolicy()) {
-        pending.write(target);
-      }
-    } catch (IOException e) {
-      notes.accept("Warning: " + e.getMessage());
-    }
-  }
-
-  private BackupPart runOrMakeRoom(Expiry expiry, Optional<Retention> inferred, long id)
-      throws IOException {
-    try {
-      // Before the first part, or an interruption would leave a new target without a policy.
-      expiry.adopt(inferred);
-      return run();
+      return run(expiry, isNew, true);
     } catch (BackupException.NotStored e) {
-      Expiry.Room room = makeRoom(expiry, inferred, id, e);
+      Expiry.Freed room = makeRoom(expiry, id, e);
       notes.accept("trying again after this failure: " + e.getMessage());
-      expiry.adopt(inferred);
-      return room == Expiry.Room.MADE_FOR_BASE ? run(false) : run();
+      return run(expiry, isNew, room != Expiry.Freed.MADE_FOR_BASE);
     }
+  }
+
+  private BackupPart run(Expiry expiry, boolean isNew, boolean mayContinue) throws IOException {
+    if (isNew) {
+      // Before the first part, or an interruption would leave the target without a policy.
+      expiry.storeDefault();
+    }
+    return run(mayContinue);
   }
 
   /** Deletes what is no longer needed; throws {@code refusal} if that is nothing. */
-  private Expiry.Room makeRoom(
-      Expiry expiry, Optional<Retention> inferred, long id, BackupException refusal)
+  private Expiry.Freed makeRoom(Expiry expiry, long id, BackupException refusal)
       throws IOException {
     AtomicBoolean hasDeleted = new AtomicBoolean();
     if (!Thread.currentThread().isInterrupted()) {
@@ -243,8 +217,8 @@ public final class Backup {
         files.deleteUnfinished(clock.instant(), notes.andThen(note -> hasDeleted.set(true)));
         // The refused file may have been a mark, without which its chain would expire.
         losses.markBeforeBase(cluster.clusterId());
-        Expiry.Room room = expiry.makeRoom(inferred, id, clock.instant());
-        if (room != Expiry.Room.NONE || hasDeleted.get()) {
+        Expiry.Freed room = expiry.makeRoom(id, clock.instant());
+        if (room != Expiry.Freed.NONE || hasDeleted.get()) {
           return room;
         }
       } catch (BackupException e) {

@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import io.quorate.base.FormatVersions;
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -61,12 +62,18 @@ public final class BackupFiles {
 
   /** Adds {@code part}; it is whole and durable when this returns. */
   void write(BackupPart part, PartHead head, BackupTarget.Content content) throws IOException {
+    Progress progress = Progress.current();
+    String task = "storing " + part.name();
     target.write(
         part.name(),
         BackupTarget.Content.sized(
             content.bytes(),
             out -> {
-              SealedOutput sealed = new SealedOutput(out, begin(part, out));
+              SealedOutput sealed =
+                  new SealedOutput(
+                      out,
+                      begin(part, out),
+                      bytes -> progress.reportBytes(task, bytes, content.bytes()));
               PartReader.write(head.encode(), sealed);
               sealed.endChunk();
               content.writeTo(sealed);
@@ -185,6 +192,7 @@ public final class BackupFiles {
   /** Deletes {@code parts}, in their order. */
   void delete(Collection<BackupPart> parts) throws IOException {
     for (BackupPart part : parts) {
+      Progress.current().report("deleting " + part.name(), 0, 0);
       target.delete(part.name());
     }
   }

@@ -1,15 +1,15 @@
 package io.quorate.tools.backup;
 
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -26,9 +26,7 @@ public final class BackupKey {
   private static final int FILE_BYTES_MAX = 1 << 10;
   private static final String MAC = "HmacSHA256";
 
-  /** The bytes of a file with a key, without the zeros of UTF-16. */
-  private static final Pattern TEXT =
-      Pattern.compile("(?:\\xef\\xbb\\xbf|\\xff\\xfe|\\xfe\\xff)?\\s*([A-Za-z0-9+/]{43}=?)\\s*");
+  private static final Pattern TEXT = Pattern.compile("[A-Za-z0-9+/]{43}=?");
 
   private final SecretKeySpec secret;
   private final SecureRandom random = new SecureRandom();
@@ -42,15 +40,17 @@ public final class BackupKey {
    * them. A byte order mark, UTF-16 and white space do not matter.
    */
   public static BackupKey read(Path file) throws BackupException {
-    byte[] content;
+    byte[] content = {};
     try (InputStream in = Files.newInputStream(file)) {
       content = in.readNBytes(FILE_BYTES_MAX);
+      String text = TextFiles.decode(content).strip();
+      if (content.length < FILE_BYTES_MAX && TEXT.matcher(text).matches()) {
+        return new BackupKey(Base64.getDecoder().decode(text));
+      }
+    } catch (CharacterCodingException binary) {
+      // It is refused below.
     } catch (IOException e) {
       throw new BackupException("cannot read the key in " + file + ": " + FileErrors.reason(e), e);
-    }
-    Matcher text = TEXT.matcher(new String(content, StandardCharsets.ISO_8859_1).replace("\0", ""));
-    if (content.length < FILE_BYTES_MAX && text.matches()) {
-      return new BackupKey(Base64.getDecoder().decode(text.group(1)));
     }
     throw new BackupException(
         content.length == KEY_BYTES

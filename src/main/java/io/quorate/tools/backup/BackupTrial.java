@@ -3,7 +3,7 @@ package io.quorate.tools.backup;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.SnapshotSource;
-import io.quorate.tools.cli.ProgressBar;
+import io.quorate.platform.log.ProgressBar;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -27,7 +27,7 @@ public final class BackupTrial {
     try (ScratchFolder scratch = new ScratchFolder(workDir, notes);
         ProgressBar bar = ProgressBar.inLines(notes, "restoring " + chain.base().name())) {
       RestorePoint point = RestorePoint.endOf(chain);
-      Room.checkRestore(files, point, scratch, workDir);
+      SpaceCheck.checkRestore(files, point, scratch, workDir);
       SnapshotRestore.restore(
           new SnapshotRestore.Request(
               // Then the restore reads every row, and the parts have checksums of their own.

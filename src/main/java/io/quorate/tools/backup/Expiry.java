@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
  */
 record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) {
   private static final String NO_POLICY =
-      "Warning: no backup is deleted yet: the target has no retention policy; give --keep or"
-          + " --keep-for to the scheduled job, and upgrade it";
+      "Warning: no backup is deleted yet: the target has no retention policy; run one backup with"
+          + " --keep or --keep-for";
 
   /** What a backup can do after {@link #makeRoom}. */
-  enum Room {
+  enum Freed {
     /** Nothing was deleted. */
     NONE,
     /** It can try again. */
@@ -27,20 +27,10 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
     MADE_FOR_BASE
   }
 
-  /**
-   * Whether a target without a policy gets the default at once: if it is new, or if this run
-   * repeats itself, and so is the job, and has always applied the default.
-   */
-  boolean isOwnTarget(long cluster, Instant now) throws IOException {
-    Listing listing = files.listing();
-    return listing.parts().isEmpty()
-        || (flags.isRepeated() && Retention.DEFAULT.keepsAll(listing, cluster, now));
-  }
-
-  /** Stores an inferred policy, unless the target has received one in the meantime. */
-  void adopt(Optional<Retention> inferred) throws IOException {
-    if (inferred.isPresent() && !files.has(RetentionFile.NAME)) {
-      store(inferred.get(), "");
+  /** Stores the default policy, unless the target has received one in the meantime. */
+  void storeDefault() throws IOException {
+    if (!files.has(RetentionFile.NAME)) {
+      store(Retention.DEFAULT, "");
     }
   }
 
@@ -80,23 +70,23 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
    * yet, so the newest chain that can be read to its end stays. The policy is stored only
    * afterwards, since even that may not fit.
    */
-  Room makeRoom(Optional<Retention> inferred, long cluster, Instant now) throws IOException {
+  Freed makeRoom(long cluster, Instant now) throws IOException {
     List<Chain> chains = files.listing().chains(cluster);
     if (chains.isEmpty() || isInFuture(chains.get(chains.size() - 1).last(), now)) {
-      return Room.NONE;
+      return Freed.NONE;
     }
-    Optional<Retention> known = flags.setsAll() ? storedIfIntact() : stored().or(() -> inferred);
+    Optional<Retention> known = flags.setsAll() ? storedIfIntact() : stored();
     if (known.isEmpty() && !flags.setsAny()) {
       notes.accept(NO_POLICY);
-      return Room.NONE;
+      return Freed.NONE;
     }
     Retention policy = flags.applyTo(known.orElse(Retention.DEFAULT));
     List<BackupPart> expired = expired(policy, files.listing(), cluster, now);
     Optional<Chain> intact = expired.isEmpty() ? Optional.empty() : newestIntact(chains);
     if (!delete(sparing(intact, expired), policy)) {
-      return Room.NONE;
+      return Freed.NONE;
     }
-    return intact.equals(Chain.newest(chains, cluster)) ? Room.MADE : Room.MADE_FOR_BASE;
+    return intact.equals(Chain.newest(chains, cluster)) ? Freed.MADE : Freed.MADE_FOR_BASE;
   }
 
   /** Its time is then that of an earlier part, so the backups of many days would count as one. */
@@ -191,8 +181,8 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
   private Retention store(Retention policy, String former) throws IOException {
     RetentionFile.write(files.target(), policy);
     notes.accept("the retention policy of the target is now " + policy + former);
-    if (files.target().names().contains(PendingPolicy.NAME)) {
-      files.target().delete(PendingPolicy.NAME);
+    if (files.target().names().contains(Listing.PENDING_POLICY)) {
+      files.target().delete(Listing.PENDING_POLICY);
     }
     return policy;
   }

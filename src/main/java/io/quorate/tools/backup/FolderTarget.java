@@ -68,7 +68,7 @@ public final class FolderTarget implements BackupTarget {
   @Override
   public void write(String name, Content content) throws IOException {
     try {
-      Room.check(folder, content.bytes(), name);
+      SpaceCheck.check(folder, content.bytes(), name);
     } catch (BackupException e) {
       throw new BackupException.NotStored(String.valueOf(e.getMessage()), e);
     }

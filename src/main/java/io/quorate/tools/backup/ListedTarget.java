@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListedTarget implements BackupTarget {
   private final BackupTarget target;
-  private Consumer<BackupPart> writes = part -> {};
   private @Nullable Set<String> names;
 
   ListedTarget(BackupTarget target) {
@@ -26,12 +25,6 @@ final class ListedTarget implements BackupTarget {
   /** Begins a run. */
   void forget() {
     names = null;
-    writes = part -> {};
-  }
-
-  /** For the rest of this run, tells {@code listener} of each part before it is written. */
-  void announceTo(Consumer<BackupPart> listener) {
-    writes = listener;
   }
 
   private Set<String> known() throws IOException {
@@ -60,7 +53,6 @@ final class ListedTarget implements BackupTarget {
 
   @Override
   public void write(String name, Content content) throws IOException {
-    BackupPart.parse(name).ifPresent(writes);
     target.write(name, content);
     known().add(name);
   }

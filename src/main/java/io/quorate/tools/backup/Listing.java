@@ -13,6 +13,9 @@ import java.util.stream.Collectors;
  * @param hasPolicy whether there is a {@link RetentionFile}
  */
 public record Listing(List<BackupPart> parts, Set<String> marks, boolean hasPolicy) {
+  /** A file that 0.6.0 has stored in targets without a retention policy. Nothing reads it. */
+  static final String PENDING_POLICY = "quorate.retention-pending";
+
   static Listing of(List<String> names) {
     return new Listing(
         names.stream().map(BackupPart::parse).flatMap(Optional::stream).toList(),
@@ -25,7 +28,7 @@ public record Listing(List<BackupPart> parts, Set<String> marks, boolean hasPoli
     return BackupPart.parse(name).isPresent()
         || BackupPart.isMarkName(name)
         || name.equals(RetentionFile.NAME)
-        || name.equals(PendingPolicy.NAME);
+        || name.equals(PENDING_POLICY);
   }
 
   /** Whether the chain of {@code part} is marked as having writes that the cluster has lost. */

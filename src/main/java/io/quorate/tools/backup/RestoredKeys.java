@@ -53,7 +53,7 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   /** Restores {@code point}, with the revisions before it that its chain has. */
   public RestoredKeys(BackupFiles files, RestorePoint point, ScratchFolder scratch)
       throws IOException {
-    Room.checkRestore(files, point, scratch, scratch.parent());
+    SpaceCheck.checkRestore(files, point, scratch, scratch.parent());
     SnapshotSource base = new SnapshotSource(scratch.snapshot(), false);
     this(new BackupSource(files, point, point.later(), base, note -> {}).uncompacted(), scratch);
   }

@@ -31,12 +31,8 @@ public record Retention(int chains, Duration age) {
 
   static final Retention DEFAULT = new Retention(DAYS_MAX, Duration.ZERO);
 
-  /**
-   * What the flags of a run say. A setting without a flag stays as it is.
-   *
-   * @param isRepeated whether the run repeats itself, and so is known to be a job
-   */
-  public record Flags(Optional<Integer> chains, Optional<Duration> age, boolean isRepeated) {
+  /** What the flags of a run say. A setting without a flag stays as it is. */
+  public record Flags(Optional<Integer> chains, Optional<Duration> age) {
     boolean setsAny() {
       return chains.isPresent() || age.isPresent();
     }
@@ -83,11 +79,6 @@ public record Retention(int chains, Duration age) {
         .toList();
   }
 
-  /** Whether this policy would delete nothing of {@code cluster}. */
-  boolean keepsAll(Listing listing, long cluster, Instant now) {
-    return expired(listing.parts(), cluster, now).stream().allMatch(listing::isMarked);
-  }
-
   /**
    * The oldest moment to keep. The longest pause between two backups does not count: it cannot be
    * told from a clock that has jumped ahead, by which all backups would expire at once.
@@ -103,7 +94,7 @@ public record Retention(int chains, Duration age) {
   }
 
   /** The longest pause between two of {@code times} that ends after {@code moment}. */
-  static Duration longestPause(NavigableSet<Instant> times, Instant moment) {
+  private static Duration longestPause(NavigableSet<Instant> times, Instant moment) {
     Duration pause = Duration.ZERO;
     for (Instant time : times.tailSet(moment, false)) {
       Instant before = times.lower(time);

@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.platform.log.Progress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -56,6 +57,7 @@ final class SealedInput extends InputStream {
     }
     chunk = seal.open(index++, isLast, readFully(sealed));
     at = 0;
+    Progress.current().reportBytes("reading " + part, (index - 1) * SealedOutput.CHUNK_BYTES, 0);
     if (isLast && from.read() >= 0) {
       throw new BackupException.Damaged(part + " is damaged: there is trailing data");
     }

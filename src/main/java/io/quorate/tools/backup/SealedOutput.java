@@ -3,6 +3,7 @@ package io.quorate.tools.backup;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.function.LongConsumer;
 
 /**
  * Writes chunks of up to one MiB, each sealed. {@link #finish} writes the last one, which is
@@ -19,11 +20,13 @@ final class SealedOutput extends OutputStream {
 
   private final OutputStream to;
   private final ChunkSeal seal;
+  private final LongConsumer written;
   private final byte[] chunk = new byte[CHUNK_BYTES];
   private int filled;
   private long index;
 
-  SealedOutput(OutputStream to, ChunkSeal seal) {
+  SealedOutput(OutputStream to, ChunkSeal seal, LongConsumer written) {
+    this.written = written;
     this.to = to;
     this.seal = seal;
   }
@@ -62,6 +65,7 @@ final class SealedOutput extends OutputStream {
     int length = isLast ? -sealed.length : sealed.length;
     to.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
     to.write(sealed);
+    written.accept((index - 1) * CHUNK_BYTES);
     filled = 0;
   }
 }

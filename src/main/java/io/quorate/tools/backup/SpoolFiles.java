@@ -77,7 +77,7 @@ public final class SpoolFiles implements AutoCloseable {
 
   /** An empty queue in {@code dir}, for the revisions after {@code after}. */
   public SpoolFiles(Path dir, long after) {
-    this(dir, after, SEGMENT_BYTES, () -> Room.freeBytes(dir));
+    this(dir, after, SEGMENT_BYTES, () -> SpaceCheck.freeBytes(dir));
   }
 
   SpoolFiles(Path dir, long after, long segmentBytes, LongSupplier freeBytes) {

@@ -1,8 +1,8 @@
 package io.quorate.tools.bench;
 
+import io.quorate.platform.log.ProgressLine;
 import io.quorate.platform.process.CommandRunner;
 import io.quorate.tools.bench.Results.Fact;
-import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

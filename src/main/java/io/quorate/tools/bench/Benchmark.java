@@ -1,10 +1,10 @@
 package io.quorate.tools.bench;
 
+import io.quorate.platform.log.ProgressLine;
 import io.quorate.platform.process.MemberProgram;
 import io.quorate.platform.process.MemberProgram.Kind;
 import io.quorate.platform.process.ShellWords;
 import io.quorate.tools.bench.Results.Fact;
-import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.quorate.tools.bench;
 
+import io.quorate.platform.log.ProgressLine;
 import io.quorate.tools.bench.Load.Measurement;
 import io.quorate.tools.bench.Results.Row;
 import io.quorate.tools.bench.Results.Total;
-import io.quorate.tools.cli.ProgressLine;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

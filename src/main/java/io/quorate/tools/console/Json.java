@@ -5,14 +5,15 @@ import io.quorate.base.RawText;
 import io.quorate.base.SafeText;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.own.KeySummary;
-import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.inspect.KeyScan;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import tools.jackson.databind.json.JsonMapper;
 
 /** An object for the page. Integers of 64 bits are strings, since JavaScript would round them. */
 final class Json {
@@ -112,20 +113,24 @@ final class Json {
   }
 
   Json number(String name, double value) {
-    return put(name, value);
+    return put(name, finite(value));
   }
 
   /** Adds numbers, of which those that are not finite become null. */
   Json numbers(String name, List<Double> values) {
-    return put(name, values);
+    return put(name, values.stream().map(Json::finite).toList());
+  }
+
+  private static Optional<Double> finite(double value) {
+    return Optional.of(value).filter(Double::isFinite);
   }
 
   Json object(String name, Json value) {
-    return put(name, value);
+    return put(name, value.fields);
   }
 
   Json objects(String name, List<Json> values) {
-    return put(name, values);
+    return put(name, values.stream().map(each -> each.fields).toList());
   }
 
   private Json put(String name, Object value) {
@@ -133,27 +138,9 @@ final class Json {
     return this;
   }
 
-  private static GoJson write(GoJson out, Object value) {
-    if (value instanceof Json json) {
-      out.begin('{');
-      json.fields.forEach((name, field) -> write(out.name(name), field));
-      return out.end('}');
-    }
-    if (value instanceof List<?> list) {
-      out.begin('[');
-      list.forEach(each -> write(out, each));
-      return out.end(']');
-    }
-    if (value instanceof String text) {
-      return out.string(text);
-    }
-    boolean isGap = value instanceof Double number && !Double.isFinite(number);
-    return out.raw(isGap ? "null" : value.toString());
-  }
-
   /** The object in one line. */
   @Override
   public String toString() {
-    return write(new GoJson(), this).toString();
+    return JsonMapper.shared().writeValueAsString(fields);
   }
 }

@@ -85,7 +85,7 @@ final class LoadViews {
             .or(sample::problem)
             .orElse(new Failure(Code.UNAVAILABLE, "no member is known"));
     return failure.code() == Code.UNSUPPORTED
-        ? new Failure(Code.UNSUPPORTED, "the members are etcd or an older release of Quorate")
+        ? new Failure(Code.UNSUPPORTED, "the members are etcd")
         : failure;
   }
 

@@ -66,7 +66,6 @@ public final class Inspector {
   /** How long a member may take to say how far its history reaches. */
   private static final Duration CHOICE_MAX = Duration.ofSeconds(3);
 
-  private static final long CLOCK_SKEW_SECONDS_MAX = 5;
   private static final Comparator<Coverage> LONGEST =
       Comparator.comparingLong(Coverage::getFirstRevision).thenComparingInt(Coverage::getGapsCount);
 
@@ -253,7 +252,7 @@ public final class Inspector {
     }
   }
 
-  /** Without the exclusions that only repeat an eviction for older clients. */
+  /** Without the exclusions that only repeat an eviction, as a member of 0.6.0 sends them. */
   private static Coverage distinct(Coverage reach) {
     List<ByteString> excluded = new ArrayList<>(reach.getExcludedList());
     reach.getEvictionsList().stream()
@@ -322,7 +321,6 @@ public final class Inspector {
     RevisionAtResponse found = findRevision(unixSeconds);
     long first = found.getFirstRevision();
     if (found.getRevision() > 0) {
-      checkLaterTimes(found);
       return found.getRevision();
     }
     if (found.getInDoubt()) {
@@ -343,9 +341,7 @@ public final class Inspector {
               .formatted(TimeText.of(unixSeconds)));
     }
     if (first == 0) {
-      throw new BadPointException(
-          "no revision has a time yet: times begin with the first write after all members have"
-              + " been upgraded; give a revision instead");
+      throw new BadPointException("no revision has a time yet; give a revision instead");
     }
     throw new BadPointException(
         (first <= oldest + 1
@@ -354,19 +350,6 @@ public final class Inspector {
                 : "the revision of time %s is unknown: times begin at %s (revision %d); give a"
                     + " revision instead")
             .formatted(TimeText.of(unixSeconds), TimeText.of(found.getFirstUnixSeconds()), first));
-  }
-
-  /** A member of 0.2.0 does not doubt times in the future, which may hide older revisions. */
-  private void checkLaterTimes(RevisionAtResponse found) {
-    long revision = found.getRevision();
-    if (revision < found.getHeader().getRevision()
-        && findRevision(found.getNowUnixSeconds() + CLOCK_SKEW_SECONDS_MAX).getRevision()
-            == revision) {
-      throw new BadPointException(
-          "the revisions after %d have a time in the future, since a clock was ahead;"
-                  .formatted(revision)
-              + " give a revision instead");
-    }
   }
 
   private RevisionAtResponse findRevision(long unixSeconds) {
@@ -383,8 +366,7 @@ public final class Inspector {
         RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).setWithUndo(withUndo).build(),
         request -> {
           throw new BadPointException(
-              "revisions have no time: the member is etcd or an older release of Quorate; give a"
-                  + " revision instead");
+              "revisions have no time: the member is etcd; give a" + " revision instead");
         });
   }
 
@@ -468,8 +450,7 @@ public final class Inspector {
   private static <Q, A> Function<Q, A> unsupported(String what) {
     return request -> {
       throw new ClientException.Refused(
-          Code.UNIMPLEMENTED,
-          what + " is not available: the member is etcd or an older release of Quorate");
+          Code.UNIMPLEMENTED, what + " is not available: the member is etcd");
     };
   }
 }

@@ -2,12 +2,13 @@ package io.quorate.tools.offline;
 
 import io.quorate.base.Bytes;
 import io.quorate.tools.values.Decoded;
-import java.util.Base64;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
 
 /** How a line of a dump is printed: what it is about, and its fields. */
 public enum DumpFormat {
@@ -34,8 +35,7 @@ public enum DumpFormat {
           .collect(Collectors.joining(" "));
     }
 
-    @Override
-    String value(Object value) {
+    private String value(Object value) {
       return switch (value) {
         case Map<?, ?> fields -> "{" + fieldsOf(fields) + "}";
         case Collection<?> all ->
@@ -53,8 +53,9 @@ public enum DumpFormat {
   JSON {
     @Override
     String line(String type, Map<String, Object> fields) {
-      String rest = value(fields).substring(1);
-      return "{\"type\":" + quote(type) + (fields.isEmpty() ? "" : ",") + rest;
+      Map<String, Object> all = new LinkedHashMap<>(Map.of("type", type));
+      all.putAll(fields);
+      return JsonMapper.shared().writeValueAsString(plain(all));
     }
 
     @Override
@@ -64,33 +65,18 @@ public enum DumpFormat {
       return line(type, all);
     }
 
-    @Override
-    String value(Object value) {
+    private Object plain(Object value) {
       return switch (value) {
-        case Map<?, ?> fields ->
-            fields.entrySet().stream()
-                .map(field -> quote(field.getKey().toString()) + ":" + value(field.getValue()))
-                .collect(Collectors.joining(",", "{", "}"));
-        case Collection<?> all ->
-            all.stream().map(this::value).collect(Collectors.joining(",", "[", "]"));
-        case RecordTree.Id id -> Long.toUnsignedString(id.value());
-        case Bytes bytes -> quote(Base64.getEncoder().encodeToString(bytes.unsafeArray()));
-        case String text -> quote(text);
-        default -> value.toString();
+        case Map<?, ?> fields -> {
+          Map<Object, Object> copy = new LinkedHashMap<>(fields);
+          copy.replaceAll((name, field) -> plain(field));
+          yield copy;
+        }
+        case Collection<?> all -> all.stream().map(this::plain).toList();
+        case RecordTree.Id id -> new BigInteger(Long.toUnsignedString(id.value()));
+        case Bytes bytes -> bytes.unsafeArray();
+        default -> value;
       };
-    }
-
-    private String quote(String text) {
-      StringBuilder quoted = new StringBuilder("\"");
-      text.chars()
-          .forEach(c -> {
-            if (c < ' ' || c == '"' || c == '\\') {
-              quoted.append(String.format("\\u%04x", c));
-            } else {
-              quoted.append((char) c);
-            }
-          });
-      return quoted.append('"').toString();
     }
   };
 
@@ -102,6 +88,4 @@ public enum DumpFormat {
 
   /** The same, followed by the decoded {@code values} of its fields. */
   abstract String line(String type, Map<String, Object> fields, List<Decoded> values);
-
-  abstract String value(Object value);
 }

@@ -117,7 +117,7 @@ final class ObjectGraph {
     boolean isRecreated =
         switch (path.resource()) {
           case "pods" -> isControlled && !isFinished;
-          case "services/endpoints" -> selecting.contains(path.service());
+          case "services/endpoints" -> selecting.contains(path.serviceKey());
           case "endpointslices", "apiregistration.k8s.io/apiservices", "persistentvolumes" ->
               Routine.of(path, object) == Routine.MANAGED;
           default -> false;

@@ -129,12 +129,12 @@ record ObjectKey(String root, String resource, String namespace, String name) {
   }
 
   Stream<ObjectKey> parents() {
-    Stream<ObjectKey> service = is("services/endpoints") ? Stream.of(service()) : Stream.empty();
+    Stream<ObjectKey> service = is("services/endpoints") ? Stream.of(serviceKey()) : Stream.empty();
     return Stream.concat(containers().stream(), service);
   }
 
   /** The service with the same name. */
-  ObjectKey service() {
+  ObjectKey serviceKey() {
     return new ObjectKey(root, "services/specs", namespace, name);
   }
 

@@ -107,11 +107,8 @@ final class RemovalLog {
     long skippedFrom = 0;
     int size = 0;
     while (size < REMOVALS_MAX && all.hasNext()) {
-      var next = all.next();
-      Removal removal = Removal.of(root, next, 0);
-      // A member of 0.3.0 sends no values.
-      boolean lacksValue = !next.hasLast() && removal.is(it -> !it.is("pods"));
-      read.add(lacksValue ? read(removal.key(), removal.revision(), 0) : removal);
+      Removal removal = Removal.of(root, all.next(), 0);
+      read.add(removal);
       size += Math.max(1, removal.names().size());
       while (size > REMOVALS_MAX / 2 && !isWanted.test(removal)) {
         size -= Math.max(1, read.element().names().size());

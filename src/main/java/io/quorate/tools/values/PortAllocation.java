@@ -1,5 +1,6 @@
 package io.quorate.tools.values;
 
+import com.google.protobuf.WireFormat;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.storage.values.CompressedObject;
@@ -67,7 +68,8 @@ public final class PortAllocation {
     Map<Long, Bytes> all = new TreeMap<>(Map.of(number, value));
     fields.forEach(field -> all.putIfAbsent(field.number(), (Bytes) field.value()));
     ByteWriter out = new ByteWriter(value.size());
-    all.forEach((each, bytes) -> out.putVarLong(each << 3 | WireField.LENGTH).putBytes(bytes));
+    all.forEach((each, bytes) ->
+        out.putVarLong(each << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED).putBytes(bytes));
     return out.toBytes();
   }
 }

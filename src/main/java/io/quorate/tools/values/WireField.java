@@ -1,9 +1,9 @@
 package io.quorate.tools.values;
 
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.WireFormat;
 import io.quorate.base.Bytes;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,31 +14,27 @@ import org.jspecify.annotations.Nullable;
  * @param value a {@code Long}, or the {@code Bytes} of a field with a length
  */
 record WireField(long number, Object value) {
-  private static final int VARINT = 0;
-  private static final int FIXED_64 = 1;
-  static final int LENGTH = 2;
-  private static final int FIXED_32 = 5;
-  private static final long NUMBER_MAX = (1 << 29) - 1;
-
   /** The fields of {@code message} in their order; null if it is not a message. */
   static @Nullable List<WireField> of(Object message) {
     if (!(message instanceof Bytes bytes)) {
       return null;
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes.unsafeArray()).order(ByteOrder.LITTLE_ENDIAN);
+    CodedInputStream in = CodedInputStream.newInstance(bytes.unsafeArray());
     List<WireField> fields = new ArrayList<>();
     try {
-      while (in.hasRemaining()) {
-        long tag = varint(in);
-        long number = tag >>> 3;
-        Object value = value((int) tag & 7, in);
-        if (value == null || number == 0 || number > NUMBER_MAX) {
-          return null;
-        }
-        fields.add(new WireField(number, value));
+      for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+        Object value =
+            switch (WireFormat.getTagWireType(tag)) {
+              case WireFormat.WIRETYPE_VARINT -> in.readInt64();
+              case WireFormat.WIRETYPE_FIXED64 -> in.readFixed64();
+              case WireFormat.WIRETYPE_FIXED32 -> Integer.toUnsignedLong(in.readFixed32());
+              case WireFormat.WIRETYPE_LENGTH_DELIMITED -> Bytes.wrap(in.readByteArray());
+              default -> throw new IOException("unknown wire type");
+            };
+        fields.add(new WireField(WireFormat.getTagFieldNumber(tag), value));
       }
       return fields;
-    } catch (BufferUnderflowException endsEarly) {
+    } catch (IOException noMessage) {
       return null;
     }
   }
@@ -50,36 +46,5 @@ record WireField(long number, Object value) {
       last = field.number == number ? field.value : last;
     }
     return last;
-  }
-
-  private static @Nullable Object value(int wireType, ByteBuffer in) {
-    return switch (wireType) {
-      case VARINT -> varint(in);
-      case FIXED_64 -> in.getLong();
-      case FIXED_32 -> Integer.toUnsignedLong(in.getInt());
-      case LENGTH -> bytes(varint(in), in);
-      default -> null;
-    };
-  }
-
-  private static @Nullable Bytes bytes(long length, ByteBuffer in) {
-    if (length < 0 || length > in.remaining()) {
-      return null;
-    }
-    byte[] bytes = new byte[(int) length];
-    in.get(bytes);
-    return Bytes.wrap(bytes);
-  }
-
-  private static long varint(ByteBuffer in) {
-    long value = 0;
-    for (int shift = 0; shift < Long.SIZE; shift += 7) {
-      byte b = in.get();
-      value |= (b & 0x7fL) << shift;
-      if (b >= 0) {
-        return value;
-      }
-    }
-    throw new BufferUnderflowException();
   }
 }

@@ -46,14 +46,14 @@ class CertificatesTest {
   @Test
   void acceptsCertificateOfTrustedAuthority() throws IOException {
     try (FakeGrpcMember member = member(authority, "127.0.0.1")) {
-      assertServed(at(member).trusting(trusted));
+      assertServed(at(member).caCertificate(trusted));
     }
   }
 
   @Test
   void rejectsCertificateOfUnknownAuthority() throws IOException {
     try (FakeGrpcMember member = member(new TestAuthority("other"), "127.0.0.1")) {
-      assertUnavailable(at(member).trusting(trusted), "TLS handshake failed");
+      assertUnavailable(at(member).caCertificate(trusted), "TLS handshake failed");
       assertUnavailable(at(member), "TLS handshake failed");
     }
   }
@@ -68,7 +68,7 @@ class CertificatesTest {
   @Test
   void rejectsOtherNameUnlessItIsExpected() throws IOException {
     try (FakeGrpcMember member = member(authority, "etcd.example")) {
-      ClientBuilder builder = at(member).trusting(trusted);
+      ClientBuilder builder = at(member).caCertificate(trusted);
       assertUnavailable(builder, "TLS handshake failed");
       assertServed(builder.serverName("etcd.example"));
       assertUnavailable(builder.serverName("other.example"), "TLS handshake failed");
@@ -78,7 +78,7 @@ class CertificatesTest {
   @Test
   void rejectsPlaintextMember() {
     try (FakeGrpcMember member = new FakeGrpcMember(store)) {
-      assertUnavailable(at(member).trusting(trusted), "TLS");
+      assertUnavailable(at(member).caCertificate(trusted), "TLS");
     }
   }
 
@@ -94,7 +94,7 @@ class CertificatesTest {
     Path empty = Files.writeString(dir.resolve("empty.pem"), "");
     Path absent = dir.resolve("absent.pem");
     for (Path file : new Path[] {absent, empty}) {
-      assertThatThrownBy(() -> Client.at("https://127.0.0.1:1").trusting(file).open().close())
+      assertThatThrownBy(() -> Client.at("https://127.0.0.1:1").caCertificate(file).open().close())
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining(file.toString());
       assertThatThrownBy(
@@ -111,7 +111,7 @@ class CertificatesTest {
     try (FakeGrpcMember plain = new FakeGrpcMember(store);
         FakeGrpcMember one = new FakeGrpcMember(store, files);
         FakeGrpcMember two = new FakeGrpcMember(store, files)) {
-      try (Client client = Client.at("https://" + one.endpoint()).trusting(trusted).open()) {
+      try (Client client = Client.at("https://" + one.endpoint()).caCertificate(trusted).open()) {
         awaitReadAt(two, client);
         assertThat(plain.connections()).isZero();
         assertThat(plain.count(RpcMethods.RANGE)).isZero();

@@ -139,16 +139,6 @@ class ClearTextTest {
   }
 
   @Test
-  @SuppressWarnings("deprecation")
-  void deprecatedNamesStillWork() {
-    ClientBuilder builder = Client.at(secure.endpoint());
-    assertServed(builder.trustingEveryone());
-    assertUnavailable(builder.trusting(ca).expecting("other"), "not other");
-    assertThatThrownBy(builder.showing(ca, ca)::open)
-        .hasMessageStartingWith("cannot use the client certificate");
-  }
-
-  @Test
   void takesListsAndUris() {
     URI uri = URI.create(http);
     assertServed(Client.at(http + ", " + plain.endpoint() + ","));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.base.Redirects;
 import io.quorate.client.wire.RetryDecision.Action;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import java.util.ArrayList;
@@ -17,9 +16,7 @@ class RetryDecisionTest {
   /** Errors that show that a processed request had no effect. */
   private static final Set<String> NOT_APPLIED =
       Set.of(
-          EtcdError.REQUEST_TOO_MANY_REQUESTS.text(),
-          EtcdError.NOT_SUPPORTED_FOR_LEARNER.text(),
-          Redirects.WITHDRAWN);
+          EtcdError.REQUEST_TOO_MANY_REQUESTS.text(), EtcdError.NOT_SUPPORTED_FOR_LEARNER.text());
 
   /** The result of an attempt, and the action for a read and for a write. */
   private record Row(Code code, String text, Action read, Action write, boolean isSick) {
@@ -53,7 +50,6 @@ class RetryDecisionTest {
           new Row(EtcdError.TIMEOUT_LEADER_TRANSFER, Action.REFUSED, Action.AMBIGUOUS, false),
           new Row(EtcdError.REQUEST_TOO_MANY_REQUESTS, Action.RETRY, Action.RETRY, false),
           new Row(EtcdError.NOT_SUPPORTED_FOR_LEARNER, Action.RETRY, Action.RETRY, true),
-          new Row(Code.UNAVAILABLE, Redirects.WITHDRAWN, Action.RETRY, Action.RETRY, true),
           new Row(EtcdError.INVALID_AUTH_TOKEN, Action.AUTHENTICATE, Action.AUTHENTICATE, false),
           new Row(EtcdError.AUTH_OLD_REVISION, Action.AUTHENTICATE, Action.AUTHENTICATE, false),
           new Row(EtcdError.USER_EMPTY, Action.AUTHENTICATE, Action.AUTHENTICATE, false),

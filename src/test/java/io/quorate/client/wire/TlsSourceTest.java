@@ -4,7 +4,6 @@ import static io.quorate.client.wire.Outcomes.assertRefused;
 import static io.quorate.client.wire.Outcomes.assertServed;
 import static io.quorate.client.wire.Outcomes.assertUnavailable;
 import static io.quorate.client.wire.TestStores.password;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -66,10 +65,7 @@ class TlsSourceTest {
     for (String text : List.of(both, trusted)) {
       String windows = "\ufeff" + text.replace("\n", "\r\n");
       for (byte[] saved :
-          List.of(
-              windows.getBytes(UTF_8),
-              windows.getBytes(UTF_16LE),
-              text.indent(4).stripTrailing().getBytes(UTF_8))) {
+          List.of(windows.getBytes(UTF_8), text.indent(4).stripTrailing().getBytes(UTF_8))) {
         Path file = Files.write(dir.resolve("saved.pem"), saved);
         if (text.equals(trusted)) {
           assertServed(builder.caCertificate(file));

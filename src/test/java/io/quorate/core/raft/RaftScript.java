@@ -146,9 +146,7 @@ final class RaftScript {
                 Long.parseLong(argument.substring(at + 1))));
       }
     }
-    ConfChange.Mode mode =
-        c.has("explicit") ? ConfChange.Mode.JOINT_EXPLICIT : ConfChange.Mode.AUTO;
-    return new ConfChange(mode, steps, Bytes.EMPTY);
+    return new ConfChange(ConfChange.Mode.AUTO, steps, Bytes.EMPTY);
   }
 
   private void send(Message m) {

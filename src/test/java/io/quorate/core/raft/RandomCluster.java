@@ -156,14 +156,16 @@ final class RandomCluster {
       ConfChange.Op op = ConfChange.Op.values()[random.nextInt(3)];
       steps.add(new ConfChange.Step(op, any().id()));
     }
-    ConfChange.Mode mode =
-        random.nextInt(3) < 2 ? ConfChange.Mode.AUTO : ConfChange.Mode.JOINT_EXPLICIT;
-    ConfChange change =
-        member.core().membership().isJoint()
-            ? ConfChange.LEAVE_JOINT
-            : new ConfChange(mode, steps, Bytes.EMPTY);
+    if (random.nextInt(3) == 2) {
+      // A second step makes the change joint.
+      steps.add(new ConfChange.Step(ConfChange.Op.UPDATE, member.id()));
+    }
+    if (member.core().membership().isJoint()) {
+      seen.count("joint");
+    }
+    ConfChange change = new ConfChange(ConfChange.Mode.AUTO, steps, Bytes.EMPTY);
     if (member.core().proposeConfChange(change) == ProposeResult.APPENDED) {
-      seen.count(change.leavesJoint() ? "leave" : "change");
+      seen.count("change");
     }
   }
 
@@ -398,7 +400,7 @@ final class RandomCluster {
                   "election",
                   "read"));
       if (reconfigures) {
-        expected.addAll(List.of("change", "leave"));
+        expected.addAll(List.of("change", "joint"));
       }
       expected.removeAll(counts.keySet());
       return expected;

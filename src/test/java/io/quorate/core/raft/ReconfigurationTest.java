@@ -28,7 +28,7 @@ class ReconfigurationTest {
   void encodesAndDecodesAChange() {
     ConfChange change =
         new ConfChange(
-            ConfChange.Mode.JOINT_EXPLICIT,
+            ConfChange.Mode.AUTO,
             List.of(step(ConfChange.Op.ADD_LEARNER, -7), step(ConfChange.Op.UPDATE, 9)),
             Bytes.utf8("peer url"));
     assertThat(ConfChange.decode(change.encode())).isEqualTo(change);
@@ -71,7 +71,11 @@ class ReconfigurationTest {
   void aForcedChangeLeavesOneVoterWhateverWasBefore() {
     Membership joint =
         Reconfiguration.apply(
-            THREE, change(ConfChange.Mode.JOINT_EXPLICIT, step(ConfChange.Op.ADD_LEARNER, 3)));
+            THREE,
+            change(
+                ConfChange.Mode.AUTO,
+                step(ConfChange.Op.ADD_LEARNER, 3),
+                step(ConfChange.Op.UPDATE, 1)));
     ConfChange forced = ConfChange.decode(ConfChange.forced(3, Bytes.utf8("x")).encode());
     assertThat(Reconfiguration.apply(joint, forced)).isEqualTo(Membership.of(Set.of(3L)));
   }
@@ -82,7 +86,11 @@ class ReconfigurationTest {
         .hasMessage("the membership is not joint");
     Membership joint =
         Reconfiguration.apply(
-            THREE, change(ConfChange.Mode.JOINT_EXPLICIT, step(ConfChange.Op.ADD_VOTER, 4)));
+            THREE,
+            change(
+                ConfChange.Mode.AUTO,
+                step(ConfChange.Op.ADD_VOTER, 4),
+                step(ConfChange.Op.UPDATE, 1)));
     assertThatThrownBy(() -> Reconfiguration.apply(joint, ConfChange.of(ConfChange.Op.REMOVE, 1)))
         .hasMessage("the membership is joint already");
     Membership alone = Membership.of(Set.of(1L));
@@ -106,7 +114,7 @@ class ReconfigurationTest {
       ConfChange change =
           now.isJoint()
               ? ConfChange.LEAVE_JOINT
-              : new ConfChange(ConfChange.Mode.values()[random.nextInt(2)], steps, Bytes.EMPTY);
+              : new ConfChange(ConfChange.Mode.AUTO, steps, Bytes.EMPTY);
       try {
         Membership next = Reconfiguration.apply(now, change);
         TreeSet<Long> both = new TreeSet<>(next.voters());

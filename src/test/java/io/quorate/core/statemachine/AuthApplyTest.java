@@ -151,10 +151,8 @@ class AuthApplyTest {
     Requester nobody = new Requester.Client(null);
     assertThat(CommandCodec.encodeRequested(1, Requester.MEMBER, compact))
         .isEqualTo(CommandCodec.encode(1, compact));
-    assertThat(CommandCodec.dataDirVersion(CommandCodec.encodeRequested(1, nobody, compact)))
-        .isEqualTo(FormatVersions.DATA_DIR_WITH_REQUESTERS);
-    assertThat(new MemberChange(1, List.of(), 1, nobody).dataDirVersion())
-        .isEqualTo(FormatVersions.DATA_DIR_WITH_REQUESTERS);
+    assertThat((int) CommandCodec.encodeRequested(1, nobody, compact).at(0))
+        .isEqualTo(FormatVersions.COMMAND_WITH_REQUESTER);
   }
 
   @Test

@@ -273,25 +273,14 @@ class CommandCodecTest {
             new TreeSet<>(Set.of(5L)),
             true);
     StoreMeta meta = new StoreMeta(1, 2, 3, -1, 4, members);
-    assertThat(StoreMeta.decode(meta.encode(false, false, false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(true, false, false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(false, true, false))).isEqualTo(meta);
-    byte[] later = meta.encode(true, false, false).toArray();
+    assertThat(StoreMeta.decode(meta.encode(false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(true))).isEqualTo(meta);
+    byte[] later = meta.encode(false).toArray();
     later[0] = 7;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "store format 7, but this version only knows formats up to 6; Quorate 0.2.0"
                 + " reads it");
-  }
-
-  @Test
-  void saysWhichCommandsTheFirstReleaseCannotRead() {
-    StateMachineCommand compact = new StateMachineCommand.Compact(300);
-    assertThat(CommandCodec.dataDirVersion(CommandCodec.encode(-1, compact))).isEqualTo(1);
-    AuthInfo client = new AuthInfo("a", 1);
-    assertThat(CommandCodec.dataDirVersion(CommandCodec.encode(-1, client, compact))).isEqualTo(2);
-    StateMachineCommand login = new StateMachineCommand.Login("a", "");
-    assertThat(CommandCodec.dataDirVersion(CommandCodec.encode(-1, login))).isEqualTo(2);
   }
 }

@@ -222,25 +222,6 @@ class CallbacksTest extends PeerFixture {
     }
   }
 
-  @Test
-  void earlierReleaseGetsNoSignal() throws IOException {
-    Bytes response = Preface.accepted(0);
-    try (ServerSocket earlier = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        TestPeer a = new TestPeer(system, 1)) {
-      a.links.connect(2, List.of("http://127.0.0.1:" + earlier.getLocalPort()));
-      try (Socket raft = accept(earlier, response.slice(0, response.size() - 1))) {
-        a.awaitUp(2);
-        a.links.send(heartbeat(1, 2, 1));
-        assertThat(MessageCodec.decode(RawPeerSocket.read(raft))).isEqualTo(heartbeat(1, 2, 1));
-      }
-      a.links.connect(3, nowhere("http"));
-      try (Socket raft = RawPeerSocket.open(a, preface(ConnectionType.RAFT, 3, 1))) {
-        raft.setSoTimeout(1_000);
-        assertThatThrownBy(() -> RawPeerSocket.read(raft)).hasMessageContaining("timed out");
-      }
-    }
-  }
-
   private static Socket accept(ServerSocket server, Bytes response) throws IOException {
     server.setSoTimeout((int) WaitLimit.MAX.toMillis());
     Socket socket = server.accept();

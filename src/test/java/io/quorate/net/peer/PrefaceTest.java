@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.Incarnation;
 import io.quorate.net.peer.Preface.Refusal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -64,12 +63,10 @@ class PrefaceTest {
   @Test
   void decodesAnAcceptedResponse() {
     Bytes response = Preface.accepted(7);
-    assertThat(Preface.readResponse(response)).isEqualTo(new Preface.Acceptance(7, true));
-    Bytes withoutFeatures = response.slice(0, response.size() - 1);
-    assertThat(Preface.readResponse(withoutFeatures)).isEqualTo(new Preface.Acceptance(7, false));
-    Bytes withoutIncarnation = withoutFeatures.slice(0, withoutFeatures.size() - Long.BYTES);
-    assertThat(Preface.readResponse(withoutIncarnation))
-        .isEqualTo(new Preface.Acceptance(Incarnation.UNKNOWN, false));
+    assertThat(Preface.readResponse(response)).isEqualTo(7);
+    assertThat(response.at(response.size() - 1)).as("the bit that 0.6.0 reads").isEqualTo((byte) 1);
+    assertThatThrownBy(() -> Preface.readResponse(response.slice(0, response.size() - 9)))
+        .hasMessageContaining("too old");
   }
 
   @Test

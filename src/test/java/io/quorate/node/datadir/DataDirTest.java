@@ -3,7 +3,7 @@ package io.quorate.node.datadir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.FormatVersions;
+import io.quorate.base.ClusterFormat;
 import io.quorate.net.peer.LogCapture;
 import io.quorate.node.datadir.MemberIdentity.InitialMember;
 import io.quorate.node.store.InitialStore;
@@ -250,13 +250,13 @@ class DataDirTest {
   void refusesANewerFormat() throws Exception {
     initialize(dir, A);
     Path file = dir.resolve("member/identity");
-    String first = Files.readString(file);
-    Files.writeString(file, first.replace("format=1", "format=99"));
+    String first = Files.readString(file).replaceFirst("reader=.*\n", "");
+    Files.writeString(file, first.replace("format=5", "format=99"));
     assertThatThrownBy(() -> DataDir.open(dir))
         .hasMessageEndingWith(
             "has format 99, but this version only knows formats up to "
-                + FormatVersions.DATA_DIR_LATEST);
-    Files.writeString(file, first.replace("format=1", "format=99\nreader=0.9.0"));
+                + ClusterFormat.LATEST.number());
+    Files.writeString(file, first.replace("format=5", "format=99\nreader=0.9.0"));
     assertThatThrownBy(() -> DataDir.open(dir)).hasMessageEndingWith("; Quorate 0.9.0 reads it");
   }
 
@@ -264,13 +264,14 @@ class DataDirTest {
   void keepsAFormatThatWasRaised() throws Exception {
     initialize(dir, A);
     Path file = dir.resolve("member/identity");
-    assertThat(file).content().startsWith("format=1\ncluster-id=");
+    String current = Files.readString(file);
+    assertThat(current).startsWith("format=5\nreader=0.6.0\ncluster-id=");
+    Files.writeString(file, current.replace("format=5\nreader=0.6.0", "format=1"));
     try (DataDir dataDir = DataDir.open(dir)) {
-      dataDir.raiseFormat(2);
-      assertThat(file).content().startsWith("format=2\nreader=0.2.0\ncluster-id=");
-      dataDir.raiseFormat(1);
+      assertThat(dataDir.raiseFormat(ClusterFormat.TIMES)).isEqualTo(ClusterFormat.TIMES);
+      assertThat(dataDir.raiseFormat(ClusterFormat.USERS)).isEqualTo(ClusterFormat.TIMES);
       dataDir.initialize(new DataDir.Owner(A, List.of()));
-      assertThat(file).content().startsWith("format=2\n");
+      assertThat(file).content().startsWith("format=4\nreader=0.2.0\n");
       assertThat(dataDir.owner()).contains(new DataDir.Owner(A, List.of()));
     }
   }

@@ -1,7 +1,6 @@
 package io.quorate.node.datadir;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
@@ -9,7 +8,7 @@ import io.quorate.platform.files.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assertions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -46,95 +45,58 @@ class DefaultDataDirTest {
     assertThat(called(asEtcd).hasStaleLink()).isFalse();
   }
 
-  private void restore() throws Exception {
-    restore(EtcdFiles.unpack(Files.createTempDirectory(elsewhere, ""), "3.7.db"));
+  @Test
+  void aRestoreCreatesOnlyTheDirectoryOfItsProgram() throws IOException {
+    assertThat(called(false).toRestore()).hasFileName("n.quorate");
+    Files.createDirectory(dir.resolve("n.quorate"));
+    assertThat(called(true).toRestore()).hasFileName("n.etcd");
   }
 
-  private void restore(Path snapshot) throws DataDirException {
-    var source = new AnySnapshot(snapshot, false);
+  /** Creates the two directories of a restore by 0.6.0, whose marks depend on their inodes. */
+  private void restoreTwins() throws Exception {
+    var source = new AnySnapshot(EtcdFiles.unpack(elsewhere, "3.7.db"), false);
     var cluster = new SnapshotRestore.ClusterFlags("n", "n=http://h:1", "t", "http://h:1");
-    called(true)
-        .restore(
-            into ->
-                SnapshotRestore.restore(
-                    new SnapshotRestore.Request(source, into, cluster, 0), (bytes, total) -> {}),
-            Assertions::fail);
-  }
-
-  private static void start(Path root) throws Exception {
-    try (DataDir opened = DataDir.open(root)) {
-      assertThat(opened.owner()).isPresent();
-      opened.checkRestore();
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"n.quorate", "n.etcd", "n.quorate/member", "n.etcd/member"})
-  @DisabledOnOs(OS.WINDOWS)
-  void aScriptMovesEitherDirectoryAgainAndAgain(String moved) throws Exception {
-    for (int run = 0; run < 2; run++) {
-      restore();
-      Path home = elsewhere.resolve("run" + run);
-      Files.createDirectories(home.resolve(moved).getParent());
-      Files.move(dir.resolve(moved), home.resolve(moved));
-      var there = new DefaultDataDir(home.resolve("n.quorate"), home.resolve("n.etcd"), true);
-      assertThat(there.isLeftOver()).isFalse();
-      start(there.path());
-      assertThat(Files.getAttribute(there.path().resolve("member/snap/db"), "unix:nlink"))
-          .isEqualTo(2);
-      assertThat(DataDir.list(dir)).isSubsetOf("n.etcd", "n.quorate");
+    for (String name : List.of("n.etcd", "n.quorate")) {
+      Path twin = dir.resolve(name);
+      SnapshotRestore.restore(new SnapshotRestore.Request(source, twin, cluster, 0), (_, _) -> {});
+      Object parent = Files.getAttribute(dir, "unix:ino");
+      Object member = Files.getAttribute(twin.resolve("member"), "unix:ino");
+      Files.writeString(twin.resolve("member/twin"), parent + " " + member + " " + name + "\n");
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   @DisabledOnOs(OS.WINDOWS)
-  void aStartInPlaceLeavesOneDirectoryWithTwoNames(boolean asEtcd) throws Exception {
-    restore();
-    assertThatThrownBy(this::restore).hasMessageContaining("not empty");
+  void theTwinThatWasServedFirstStaysTheDefault(boolean asEtcd) throws Exception {
+    restoreTwins();
     Path served = called(asEtcd).path();
     assertThat(served).hasFileName(asEtcd ? "n.etcd" : "n.quorate");
-    assertThat(called(asEtcd).isLeftOver() || called(asEtcd).ignoresData()).isFalse();
-    start(served);
-    assertThat(Files.isSameFile(dir.resolve("n.etcd"), dir.resolve("n.quorate"))).isTrue();
-    assertThat(called(!asEtcd).path()).isEqualTo(served);
-    assertThatThrownBy(this::restore).hasMessageContaining("not empty");
-    Files.move(served, elsewhere.resolve("old"));
-    restore();
-    assertThat(dir).isDirectoryNotContaining(Files::isSymbolicLink);
+    try (DataDir opened = DataDir.open(served)) {
+      opened.checkRestore();
+    }
+    for (DefaultDataDir later : List.of(called(true), called(false))) {
+      assertThat(later.path()).isEqualTo(served);
+      assertThat(later.isLeftOver() || later.ignoresData()).isFalse();
+    }
   }
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
-  void whatIsLeftOverSurvivesAFailedRestoreAndIsKeptOnceUsed() throws Exception {
-    restore();
+  void theTwinOfADirectoryThatWasMovedIsNotServed() throws Exception {
+    restoreTwins();
     Files.move(dir.resolve("n.etcd"), elsewhere.resolve("live"));
-    assertThatThrownBy(() -> restore(dir.resolve("missing"))).isInstanceOf(DataDirException.class);
     assertThat(called(true).path()).doesNotExist();
     assertThat(called(false).isLeftOver()).isTrue();
-    start(dir.resolve("n.quorate"));
-    assertThat(called(false).isLeftOver()).isFalse();
-    assertThatThrownBy(this::restore).hasMessageContaining("not empty");
   }
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
-  void aScriptForEtcdMayRemoveTheOtherName() throws Exception {
-    restore();
+  void aScriptForEtcdMayRemoveTheOtherTwin() throws Exception {
+    restoreTwins();
     FileTrees.delete(dir.resolve("n.quorate"));
     assertThat(called(true).path()).hasFileName("n.etcd");
     assertThat(called(true).isLeftOver()).isFalse();
-  }
-
-  @Test
-  @DisabledOnOs(OS.WINDOWS)
-  void aPreparedDirectoryKeepsTheData() throws Exception {
-    Path volume = Files.createDirectory(dir.resolve("n.quorate"));
-    restore();
-    assertThat(called(true).path()).isEqualTo(volume);
-    Path link = Files.move(dir.resolve("n.etcd"), elsewhere.resolve("data"));
-    assertThatThrownBy(() -> start(link))
-        .hasMessageContaining("links to n.quorate, which does not");
   }
 
   @Test

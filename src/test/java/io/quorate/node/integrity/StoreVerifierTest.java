@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchRuntimeException;
 
-import io.quorate.base.Bookmark;
-import io.quorate.base.Bookmark.Position;
 import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
+import io.quorate.base.VerificationCursor;
+import io.quorate.base.VerificationCursor.Position;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.statemachine.StoreMeta;
@@ -99,7 +99,9 @@ class StoreVerifierTest {
   private static List<Position> positions(Path dir, Position from) {
     List<Position> reached = new ArrayList<>();
     PrintStream out = new PrintStream(OutputStream.nullOutputStream());
-    assertThat(StoreVerifier.run(dir, MAP_BYTES, false, new Bookmark(from, reached::add), out))
+    assertThat(
+            StoreVerifier.run(
+                dir, MAP_BYTES, false, new VerificationCursor(from, reached::add), out))
         .isZero();
     return reached;
   }

@@ -8,22 +8,17 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.base.WaitLimit;
 import io.quorate.core.raft.HardState;
-import io.quorate.core.raft.LogEntry;
 import io.quorate.core.raft.LogOutline;
 import io.quorate.core.raft.SnapshotMeta;
-import io.quorate.core.statemachine.CommandCodec;
-import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.storage.journal.CorruptJournalException;
 import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.LogContent;
 import io.quorate.storage.journal.LogReader;
 import io.quorate.storage.journal.SegmentedLog;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorIdentity;
 import org.apache.pekko.actor.ActorRef;
@@ -50,8 +44,6 @@ class JournalActorTest {
 
   @TempDir Path directory;
 
-  private IntConsumer raiseDataDir = version -> {};
-
   /** One run of a member. */
   private final class Member {
     private final ActorSystem system;
@@ -61,8 +53,7 @@ class JournalActorTest {
     Member(ActorSystem system, long appliedIndex, long tailBytesMax) {
       this.system = system;
       this.probe = TestProbe.create(Adapter.toTyped(system));
-      JournalActor.Settings settings =
-          new JournalActor.Settings(appliedIndex, tailBytesMax, raiseDataDir);
+      JournalActor.Settings settings = new JournalActor.Settings(appliedIndex, tailBytesMax);
       this.actor = system.actorOf(JournalActor.props(settings, probe.getRef()), "journal-0");
     }
 
@@ -303,25 +294,6 @@ class JournalActorTest {
           .isInstanceOf(JournalActor.Failed.class);
       member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
     });
-  }
-
-  @Test
-  void writesNothingThatTheDataDirectoryCannotBeRaisedFor() {
-    raiseDataDir =
-        version -> {
-          throw new UncheckedIOException(new IOException("no space for version " + version));
-        };
-    Bytes login = CommandCodec.encode(1, new StateMachineCommand.Login("a", ""));
-    LogEntry entry = new LogEntry(1, 1, LogEntry.Kind.NORMAL, login);
-    run(member -> {
-      member.recovered();
-      member.tell(new JournalActor.Append(1, new HardState(1, 1, 0), 1, List.of(entry)));
-      JournalActor.Failed failed =
-          member.probe.expectMessageClass(JournalActor.Failed.class, WaitLimit.MAX);
-      assertThat(failed.cause()).hasMessageContaining("no space for version 2");
-      member.probe.expectTerminated(Adapter.toTyped(member.actor), WaitLimit.MAX);
-    });
-    run(member -> assertThat(member.recovered().lastIndex()).isZero());
   }
 
   @Test

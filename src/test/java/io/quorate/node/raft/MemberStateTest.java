@@ -22,7 +22,6 @@ class MemberStateTest {
             0,
             new StateSummary.Alarms(List.of(), List.of()),
             ClusterVersions.INITIAL,
-            false,
             StateMachine.EMPTY_STORE_BYTES + storedBytes,
             0,
             AppliedTerms.NONE));

@@ -77,7 +77,7 @@ class RaftActorTest {
   private static final class Surroundings implements RaftTransport, RaftOwner {
     @Override
     public long timeToLog() {
-      return NO_TIMES;
+      return -1;
     }
 
     final List<Message> sent = new CopyOnWriteArrayList<>();
@@ -127,9 +127,6 @@ class RaftActorTest {
     public void onFailure(Throwable cause) {
       failure.complete(cause);
     }
-
-    @Override
-    public void raiseDataDir(int version) {}
   }
 
   @BeforeEach

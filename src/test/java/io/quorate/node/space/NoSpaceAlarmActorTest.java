@@ -128,7 +128,6 @@ class NoSpaceAlarmActorTest {
         0,
         new StateSummary.Alarms(alarms, alarms),
         ClusterVersions.INITIAL,
-        false,
         countedBytes,
         1,
         AppliedTerms.NONE);

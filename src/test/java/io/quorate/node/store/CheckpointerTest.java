@@ -16,6 +16,7 @@ import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeSettings.CompactionPace;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.StoreImport;
@@ -62,7 +63,7 @@ class CheckpointerTest {
           }
         },
         () -> 0,
-        new MemberThreads(null, Runnable::run, clock));
+        new MemberThreads(null, Runnable::run, clock, new Progress()));
   }
 
   @Test
@@ -151,7 +152,7 @@ class CheckpointerTest {
       StoreMeta meta = new StoreMeta(9, 2, 2, -1, 0, Membership.of(Set.of(1L)));
       content.add(
           SystemTable.META,
-          List.of(new StoreImport.TableRow(Bytes.utf8("state"), meta.encode(false, false, false))));
+          List.of(new StoreImport.TableRow(Bytes.utf8("state"), meta.encode(false))));
       content.add(
           new RevisionRow(new MvccKeyValue(Bytes.utf8("k"), 2, 2, 1, Bytes.EMPTY, 0), 0, null));
       content.finish();

@@ -12,7 +12,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -25,7 +24,7 @@ class FreePortsTest {
   @Test
   void aServerListensOnAReservedPortAgainAndAgain() throws Exception {
     int port = FreePorts.find(1).get(0);
-    for (int reserved : new int[] {port, port + 1, port}) {
+    for (int reserved : new int[] {port, port, port}) {
       try (ServerSocket server = new ServerSocket()) {
         server.bind(at(reserved));
         try (Socket client = new Socket(server.getInetAddress(), reserved);
@@ -44,10 +43,8 @@ class FreePortsTest {
   }
 
   @Test
-  void portsAndTheirSuccessorsAreDistinct() throws Exception {
-    assertThat(FreePorts.find(20).stream().flatMap(port -> Stream.of(port, port + 1)))
-        .doesNotHaveDuplicates()
-        .hasSize(40);
+  void portsAreDistinct() throws Exception {
+    assertThat(FreePorts.find(20)).doesNotHaveDuplicates().hasSize(20);
   }
 
   @Test
@@ -61,11 +58,10 @@ class FreePortsTest {
   }
 
   @Test
-  void releaseFreesAPortAndItsSuccessor() throws Exception {
+  void releaseFreesAPort() throws Exception {
     List<Integer> ports = FreePorts.find(1);
     FreePorts.release(ports);
     bindExclusively(ports.get(0));
-    bindExclusively(ports.get(0) + 1);
   }
 
   private static void bindExclusively(int port) throws IOException {

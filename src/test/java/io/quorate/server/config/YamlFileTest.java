@@ -278,10 +278,10 @@ class YamlFileTest {
   }
 
   @Test
-  void namesTheLineThatIsNotUtf8() throws Exception {
+  void refusesAFileThatIsNotUtf8() throws Exception {
     Path file = Files.write(dir.resolve("c.yaml"), "a: b\nname: \u00e4".getBytes("ISO-8859-1"));
     assertThatThrownBy(() -> read(file.toString()))
-        .hasMessageEndingWith("line 2: not valid UTF-8; save the file with this encoding");
+        .hasMessageEndingWith("not valid UTF-8; save the file with this encoding");
   }
 
   @Test

@@ -4,7 +4,7 @@ import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.base.Bookmark;
+import io.quorate.base.VerificationCursor;
 import io.quorate.core.mvcc.KvStoreHarness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,9 @@ class ChecksumVerifierTest {
     try (LmdbDisk disk = new LmdbDisk(dir);
         LmdbView view = (LmdbView) disk.openView()) {
       // Three revisions, two short keys, a long one, and the metadata.
-      assertThat(ChecksumVerifier.rows(disk.store().generation(), view, Bookmark.of(at -> {})))
+      assertThat(
+              ChecksumVerifier.rows(
+                  disk.store().generation(), view, VerificationCursor.of(at -> {})))
           .isGreaterThanOrEqualTo(3 + 2 + 1 + 2);
     }
   }
@@ -57,7 +59,7 @@ class ChecksumVerifierTest {
   private void assertDamaged() {
     assertThatThrownBy(() ->
             ChecksumVerifier.verify(
-                dir, LmdbDisk.MAP_BYTES, Bookmark.of(at -> {}), view -> Optional.empty()))
+                dir, LmdbDisk.MAP_BYTES, VerificationCursor.of(at -> {}), view -> Optional.empty()))
         .isInstanceOf(CorruptStoreException.class)
         .hasMessageContaining("checksum");
   }

@@ -32,7 +32,7 @@ public final class LmdbDisk implements TestDisk {
   private LmdbStore openStore(Path dir) {
     try {
       LmdbStore opened = new LmdbStore(dir, MAP_BYTES);
-      opened.splitValues(() -> rule);
+      opened.splitValues(rule);
       return opened;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -48,6 +48,7 @@ public final class LmdbDisk implements TestDisk {
   /** Splits the values of later checkpoints by {@code newRule}. */
   public void splitValues(ValuePieces.Rule newRule) {
     rule = newRule;
+    store().splitValues(rule);
   }
 
   /** The store itself. */

@@ -119,32 +119,6 @@ class LmdbStoreTest {
     }
   }
 
-  private static int format(LmdbStore store) {
-    List<Bytes> states = new ArrayList<>();
-    try (DiskView view = store.openView()) {
-      view.scan(SystemTable.META, MetaRows.STATE, (key, value) -> states.add(value));
-    }
-    return states.get(0).at(0);
-  }
-
-  /** The first release would open a store with users to everybody. */
-  @Test
-  void hasALaterFormatOnceThereAreUsers() throws IOException {
-    StoreMeta meta = new StoreMeta(17, 3, 2, -1, 4, Membership.of(Set.of(1L)));
-    KvStore users = new KvStore(1, -1, 0);
-    users.putTable(SystemTable.AUTH, Bytes.ofLong(1), Bytes.EMPTY);
-    try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
-      store.writeCheckpoint(new KvStore(1, -1, 0).switchMemtable(), meta);
-      assertThat(format(store)).isEqualTo(2);
-      store.writeCheckpoint(users.switchMemtable(), meta);
-      store.writeCheckpoint(new KvStore(1, -1, 0).switchMemtable(), meta);
-      assertThat(format(store)).isEqualTo(3);
-    }
-    try (LmdbStore store = new LmdbStore(dir, LmdbDisk.MAP_BYTES)) {
-      assertThat(store.meta()).isEqualTo(meta);
-    }
-  }
-
   @Test
   void losesUnwrittenRowsWhenItReopens() {
     try (LmdbDisk disk = new LmdbDisk(dir)) {

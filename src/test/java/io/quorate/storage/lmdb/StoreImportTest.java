@@ -34,7 +34,7 @@ class StoreImportTest {
 
   private static List<StoreImport.TableRow> state(long index) {
     StoreMeta meta = new StoreMeta(index, 2, index, -1, 0, Membership.of(Set.of(1L)));
-    return List.of(new StoreImport.TableRow(MetaRows.STATE, meta.encode(false, false, false)));
+    return List.of(new StoreImport.TableRow(MetaRows.STATE, meta.encode(false)));
   }
 
   private List<String> left() throws IOException {

@@ -127,29 +127,29 @@ class ValuePiecesTest extends LmdbFixture {
     assertThat(disk.bytes())
         .isEqualTo(RevisionRow.countedBytes(1, 1) + RevisionRow.countedBytes(5, 1));
     put(KEY, 2);
-    assertThat((int) storedState().at(0)).isEqualTo(2);
+    assertThat((int) storedState().at(0)).isEqualTo(5);
   }
 
   @Test
-  void aDefragmentationRestoresTheFormatOfEarlierReleases() throws Exception {
+  void aDefragmentationJoinsThePieces() throws Exception {
     Bytes before = put(KEY, LARGE);
     StoreCopy copy = disk.store().beginDefragmentation();
     Bytes during = put(Bytes.utf8("during"), LARGE + 1);
     disk.store().finishDefragmentation(copy.run());
     assertThat(hasPieces()).isFalse();
-    assertThat((int) storedState().at(0)).isEqualTo(2);
+    assertThat((int) storedState().at(0)).isEqualTo(5);
     assertThat(value(KEY)).isEqualTo(before);
     assertThat(value(Bytes.utf8("during"))).isEqualTo(during);
   }
 
-  /** A member that receives the rows of a view has no pieces, and may run an earlier release. */
+  /** A member that receives the rows of a view has no pieces. */
   @Test
-  void aViewHidesTheMarkThatEarlierReleasesRefuse() {
+  void aViewHidesTheMarkOfPieces() {
     put(KEY, LARGE);
     assertThat(storedState().startsWith(Bytes.utf8("\6\0050.6.0"))).isTrue();
     try (DiskView view = disk.openView()) {
       assertThat(view.get(SystemTable.META, MetaRows.STATE))
-          .contains(LmdbDisk.meta(2, -1).encode(false, false, false));
+          .contains(LmdbDisk.meta(2, -1).encode(false));
     }
   }
 

@@ -88,11 +88,11 @@ class UndoFileTest {
   }
 
   @Test
-  void releasedFilesOpenWholeAndKeepTheirFormatInAMerge() throws IOException {
+  void releasedFilesOpenWholeAndSurviveAMerge() throws IOException {
     assertWhole();
     directory.rewrite(directory.files(), entry -> false);
     assertWhole();
-    assertThat(format()).isEqualTo(1);
+    assertThat(format()).isEqualTo(2);
   }
 
   @Test

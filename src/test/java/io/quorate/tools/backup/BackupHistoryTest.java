@@ -374,7 +374,7 @@ class BackupHistoryTest extends BackupFixture {
     Callable<BackupPart> job =
         () -> {
           Backup backup = backup(this::save, Clock.systemUTC());
-          Retention.Flags flags = new Retention.Flags(Optional.of(1), Optional.empty(), true);
+          Retention.Flags flags = new Retention.Flags(Optional.of(1), Optional.empty());
           for (int i = 0; i < 10; i++) {
             put("a", "1");
             backup.expire(flags, backup.backUp(flags));
@@ -419,7 +419,7 @@ class BackupHistoryTest extends BackupFixture {
     backUp();
     assertThat(text.toString()).contains("by a wrong clock");
     long revision = put("a", "2");
-    ahead.backUp(new Retention.Flags(Optional.empty(), Optional.empty(), false));
+    ahead.backUp(new Retention.Flags(Optional.empty(), Optional.empty()));
     assertThat(last().revision()).isEqualTo(revision);
     assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isZero();
     assertThat(run("backup", "verify", "--target=" + backups, "--work-dir=" + temp)).isZero();

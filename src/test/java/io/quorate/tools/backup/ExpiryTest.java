@@ -11,7 +11,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,31 +19,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExpiryTest {
   private static final Duration DAY = Duration.ofDays(1);
   private static final Retention.Flags ONCE =
-      new Retention.Flags(Optional.empty(), Optional.empty(), false);
-  private static final Retention.Flags JOB =
-      new Retention.Flags(Optional.empty(), Optional.empty(), true);
+      new Retention.Flags(Optional.empty(), Optional.empty());
   private static final Retention.Flags BOTH =
-      new Retention.Flags(Optional.of(1), Optional.of(Duration.ZERO), false);
+      new Retention.Flags(Optional.of(1), Optional.of(Duration.ZERO));
   private static final String POLICY =
       "quorate retention 1\nkeep 7\nkeep-for PT2160H\ncrc32c 99ddf32f\n";
-  private static final String PENDING =
-      """
-      quorate pending 1
-      since 2027-01-09T02:00:00Z
-      runs 2
-      last 2027-01-09T02:00:00Z
-      own 2027-01-10T02:00:00Z
-      keep 7
-      pause PT24H
-      crc32c 708d3ee8
-      """;
 
   private final MemoryTarget target = new MemoryTarget();
   private final OneKeyCluster cluster = new OneKeyCluster();
   private final List<String> notes = new ArrayList<>();
 
   private static Retention.Flags keep(int chains) {
-    return new Retention.Flags(Optional.of(chains), Optional.empty(), false);
+    return new Retention.Flags(Optional.of(chains), Optional.empty());
   }
 
   private Backup after(Duration pause) {
@@ -86,115 +72,19 @@ class ExpiryTest {
     }
   }
 
-  /** The number of chains after each of {@code days} daily runs without flags; 0 for a failure. */
-  private List<Integer> cron(int days) throws IOException {
-    List<Integer> chains = new ArrayList<>();
-    for (int day = 0; day < days; day++) {
-      try {
-        run(DAY, ONCE);
-        chains.add(bases().size());
-      } catch (BackupException.NotStored e) {
-        chains.add(0);
-      }
-    }
-    return chains;
-  }
-
   @Test
-  void aCronJobWithoutFlagsReturnsToSevenChains() throws Exception {
-    addOldChains(7);
-    assertThat(run(DAY, ONCE)).isFalse();
-    assertThat(notes).singleElement().asString().contains("Warning", "no retention policy");
-    assertThat(cron(4)).containsExactly(9, 7, 7, 7);
-    assertThat(target.files).doesNotContainKey(PendingPolicy.NAME);
-  }
-
-  @Test
-  void aCronJobRecoversOnTheSmallestVolumeThatItCouldHave() throws Exception {
-    addOldChains(7);
-    target.limitBases(8);
-    assertThat(cron(4)).containsExactly(8, 0, 7, 7);
-  }
-
-  @Test
-  void aRunThatIsKilledAfterItsBaseIsNotTakenForAnotherJob() throws Exception {
-    addOldChains(7);
-    target.fault =
-        request -> {
-          if (target.bases() > 7) {
-            throw new CancellationException("killed");
-          }
-        };
-    assertThatThrownBy(() -> run(DAY, ONCE)).hasMessage("killed");
-    target.fault = request -> {};
-    assertThat(cron(2)).containsExactly(9, 7);
-  }
-
-  @Test
-  void theBackupsOfAFormerClusterDoNotProlongTheWait() throws Exception {
-    addOldChains(1);
-    cluster.id++;
-    cluster.time = cluster.time.plus(Duration.ofDays(100));
-    addOldChains(7);
-    assertThat(cron(3)).containsExactly(9, 10, 8);
-  }
-
-  @Test
-  void aTargetThatHasOutgrownTheDefaultStopsGrowingAfterAWeek() throws Exception {
-    addOldChains(20);
-    assertThat(cron(9)).containsExactly(21, 22, 23, 24, 25, 26, 27, 20, 20);
-  }
-
-  @Test
-  void aYoungTargetGetsNoPolicyBeforeItNeedsOne() throws Exception {
-    addOldChains(1);
-    assertThat(cron(7)).endsWith(8);
-    assertThat(target.listing().hasPolicy()).isFalse();
-    assertThat(cron(1)).containsExactly(7);
-  }
-
-  @Test
-  void manyManualBasesInOneDayDeleteNothing() throws Exception {
-    addOldChains(7);
-    cluster.time = cluster.time.plus(Duration.ofDays(30));
-    for (int i = 0; i < 24; i++) {
-      cluster.compact();
-      assertThat(run(Duration.ofHours(1), ONCE)).isFalse();
-    }
-    assertThat(bases()).hasSize(31);
-  }
-
-  @Test
-  void dailyManualBackupsDeleteNothingBesideAMonthlyJobOfAnEarlierRelease() throws Exception {
-    after(DAY).run();
-    after(Duration.ofDays(30)).run();
-    List<BackupPart> first = target.listing().parts();
-    for (int month = 0; month < 4; month++) {
-      assertThat(cron(29)).isSorted();
-      after(DAY).run();
-      // Its period passes, and with it the only pause that the names show.
-      first.forEach(part -> target.files.remove(part.name()));
-    }
-    assertThat(target.listing().hasPolicy()).isFalse();
-  }
-
-  @Test
-  void noticesAnEarlierReleaseThatAlwaysStartsAtTheSameTime() throws Exception {
-    addOldChains(7);
-    for (int day = 0; day < 12; day++) {
-      BackupPart foreign = BackupPart.base(2, 1, cluster.time.plus(DAY).minusSeconds(1));
-      cluster.duringSnapshot = () -> target.files.put(foreign.name(), new byte[0]);
+  void aTargetWithoutAPolicyLosesNothingUntilOneRunNamesIt() throws Exception {
+    addOldChains(9);
+    target.files.put("quorate.retention-pending", "quorate pending 1\n".getBytes(UTF_8));
+    for (int day = 0; day < 10; day++) {
       assertThat(run(DAY, ONCE)).isFalse();
+      assertThat(notes).singleElement().asString().contains("Warning", "no retention policy");
     }
-  }
-
-  @Test
-  void continuesTheEvidenceInFormatOneUnlessItIsDamaged() throws Exception {
-    addOldChains(7);
-    cron(2);
-    assertThat(target.files.get("quorate.retention-pending")).asString(UTF_8).isEqualTo(PENDING);
-    target.files.put(PendingPolicy.NAME, PENDING.replace("runs 2", "runs 3").getBytes(UTF_8));
-    assertThat(cron(1)).containsExactly(10);
+    assertThat(bases()).hasSize(19);
+    run(DAY, keep(7));
+    assertThat(run(DAY, ONCE)).isTrue();
+    assertThat(bases()).hasSize(7);
+    assertThat(target.files).doesNotContainKey("quorate.retention-pending");
   }
 
   @Test
@@ -202,7 +92,7 @@ class ExpiryTest {
     addOldChains(9);
     target.fill();
     assertThatThrownBy(() -> run(DAY, ONCE)).hasMessageStartingWith("no room for");
-    assertThat(notes).anyMatch(note -> note.contains("give --keep"));
+    assertThat(notes).anyMatch(note -> note.contains("one backup with --keep"));
     assertThatThrownBy(() -> run(DAY, keep(9))).hasMessageStartingWith("no room for");
     assertThat(bases()).hasSize(9);
     assertThat(run(DAY, keep(7))).isTrue();
@@ -294,7 +184,8 @@ class ExpiryTest {
 
   @Test
   void eachRunListsTheTargetOnce() throws Exception {
-    addOldChains(7);
+    addOldChains(6);
+    run(DAY, keep(7));
     List<String> requests = new ArrayList<>();
     target.fault = requests::add;
     for (int i = 0; i < 10; i++) {
@@ -310,21 +201,9 @@ class ExpiryTest {
   }
 
   @Test
-  void aJobWithoutFlagsGoesOnInItsOldTarget() throws Exception {
-    addOldChains(7);
-    assertThat(run(DAY, JOB)).isTrue();
-    assertThat(notes)
-        .containsExactly(
-            "the retention policy of the target is now --keep 7 --keep-for 0",
-            "deleting chain 0000000000000001-20270102T020000000Z (revisions 1 to 2, until"
-                + " 2027-01-03T02:00:00Z), expired by --keep 7 --keep-for 0");
-    assertThat(bases()).hasSize(7);
-  }
-
-  @Test
   void aJobWithoutFlagsSparesTheArchiveOfAnother() throws Exception {
     addOldChains(8);
-    assertThat(run(DAY, JOB)).isFalse();
+    assertThat(run(DAY, ONCE)).isFalse();
     assertThat(bases()).hasSize(9);
   }
 

@@ -75,11 +75,6 @@ final class MemoryTarget implements BackupTarget {
     // Holds nothing open.
   }
 
-  /** Leaves room for {@code count} bases, and for small files. */
-  void limitBases(long count) {
-    isFull = name -> name.endsWith(".base") && bases() >= count;
-  }
-
   /** Takes no byte until a base is deleted. */
   void fill() {
     long count = bases();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RetentionYearTest {
   private static final Retention.Flags NO_FLAGS =
-      new Retention.Flags(Optional.empty(), Optional.empty(), false);
+      new Retention.Flags(Optional.empty(), Optional.empty());
   private static final Duration CLOCK_ERROR = Duration.ofDays(400);
   private static final Duration OUTAGE = Duration.ofDays(9);
   private static final Duration LIFETIME = Duration.ofDays(40);
@@ -65,10 +65,7 @@ class RetentionYearTest {
   /** The job of the first weeks. Up to 0.4.0, it stores no policy. */
   private enum Start {
     NEW_JOB,
-    OLD_JOB_WITH_PERIOD,
-    OLD_CRON_JOB,
-    /** As the last one, but 0.5.0 has deleted nothing. */
-    OVERGROWN_CRON_JOB
+    OLD_JOB_WITH_PERIOD
   }
 
   /** What a part contains, and the key that opens it. */
@@ -89,7 +86,6 @@ class RetentionYearTest {
     private Instant formerKeptUntil = Instant.MAX;
     private boolean isOldJob;
     private boolean isByHand;
-    private boolean isUpgrading;
     private Retention.Flags job = NO_FLAGS;
     private int keep = 7;
     private Duration keepFor = Duration.ZERO;
@@ -113,16 +109,17 @@ class RetentionYearTest {
       changeKey();
       if (start == Start.OLD_JOB_WITH_PERIOD) {
         keepFor = Duration.ofDays(90);
-        job = new Retention.Flags(Optional.empty(), Optional.of(keepFor), true);
+        job = new Retention.Flags(Optional.empty(), Optional.of(keepFor));
       }
       while (now.isBefore(begin.plus(365, DAYS))) {
         long day = DAYS.between(begin, now);
         if (isOldJob && day >= 20) {
-          upgrade();
+          log.add("the job is upgraded");
+          isOldJob = false;
         }
         run(job);
         applyLifecycleRule();
-        if (start == Start.OLD_JOB_WITH_PERIOD && isOldJob) {
+        if (isOldJob) {
           runByHand();
         }
         if (now.isAfter(formerKeptUntil)) {
@@ -135,38 +132,6 @@ class RetentionYearTest {
       }
     }
 
-    /** A job without flags must get a policy by itself, on a volume with little room. */
-    private void upgrade() throws IOException {
-      log.add("the job is upgraded");
-      isOldJob = false;
-      if (start == Start.OLD_JOB_WITH_PERIOD) {
-        return;
-      }
-      isUpgrading = true;
-      int had = own().size();
-      boolean isOvergrown = start == Start.OVERGROWN_CRON_JOB;
-      target.limitBases(had + (isOvergrown ? 7 : 2));
-      for (int day = 0; day < 9; day++) {
-        now = now.plus(1, DAYS);
-        run(job);
-      }
-      target.isFull = name -> false;
-      isUpgrading = false;
-      keep = RetentionFile.read(target, target.listing()).orElseThrow().chains();
-      assertThat(keep).as("the adopted policy").isBetween(7, isOvergrown ? had : 7);
-      assertThat(own()).as("the chains after the upgrade").hasSizeLessThanOrEqualTo(had);
-    }
-
-    /** What a job of 0.4.0 without flags does; it keeps no daily restore points. */
-    private void keepSevenChains() {
-      days.clear();
-      List<Chain> all = Chain.of(target.listing().parts());
-      for (Chain chain : all.subList(0, Math.max(0, all.size() - 7))) {
-        log.add("deleting chain " + chain.base().chainName());
-        target.files.keySet().removeIf(name -> name.startsWith(chain.base().chainName()));
-      }
-    }
-
     /** The volume is full to the last byte, and the operator shortens the policy. */
     private void fillTarget() throws IOException {
       log.add("the target is full");
@@ -174,7 +139,7 @@ class RetentionYearTest {
       changePolicy();
       target.isFull = name -> false;
       // Neither a backup nor the policy fits if nothing has expired.
-      run(new Retention.Flags(Optional.of(keep), Optional.of(keepFor), false));
+      run(new Retention.Flags(Optional.of(keep), Optional.of(keepFor)));
     }
 
     /** A rule of the bucket deletes by age. Only the policy is watched, by its identity. */
@@ -263,10 +228,10 @@ class RetentionYearTest {
       baseEvery = Duration.ofHours(List.of(6, 24, 24, 168).get(random.nextInt(4)));
       if (random.nextBoolean()) {
         keep = List.of(3, 7, 7, 12).get(random.nextInt(4));
-        run(new Retention.Flags(Optional.of(keep), Optional.empty(), false));
+        run(new Retention.Flags(Optional.of(keep), Optional.empty()));
       } else {
         keepFor = Duration.ofDays(List.of(0, 0, 10, 30).get(random.nextInt(4)));
-        run(new Retention.Flags(Optional.empty(), Optional.of(keepFor), false));
+        run(new Retention.Flags(Optional.empty(), Optional.of(keepFor)));
       }
     }
 
@@ -359,9 +324,6 @@ class RetentionYearTest {
       try {
         if (isOldJob && !isByHand) {
           backup.run();
-          if (start == Start.OLD_CRON_JOB) {
-            keepSevenChains();
-          }
         } else {
           backup.expire(flags, backup.backUp(flags));
         }
@@ -381,7 +343,7 @@ class RetentionYearTest {
         assertThat(states(last.chain())).contains(state);
         if (jobError.isZero() && clusterError.isZero()) {
           days.add(now.truncatedTo(DAYS));
-          if (!isOldJob && !isUpgrading) {
+          if (!isOldJob) {
             checkSpace(listing);
           }
         }

@@ -134,10 +134,10 @@ final class InspectResponses {
               .setRevision(item.revision())
               .setUnixSeconds(secondsOf(item.revision()))
               .setPrefix(string(item.prefix()))
-              .setKeys(item.keys())
+              .setKeys(item.keyCount())
               .setCreateRevision(item.created())
               .setModRevision(item.modified());
-      if (item.keys() > 1) {
+      if (item.keyCount() > 1) {
         item.names().forEach(name -> deletion.addNames(string(name)));
       }
       response.addDeletions(
@@ -160,8 +160,7 @@ final class InspectResponses {
     return response
         .setRevision(search.revision(header.getRevision()))
         .setInDoubt(search.isInDoubt())
-        // The tools of 0.2.0 would otherwise conclude that the store was still empty.
-        .setFirstRevision(search.isInDoubt() ? 0 : search.first().revision())
+        .setFirstRevision(search.first().revision())
         .setFirstUnixSeconds(search.first().unixSeconds())
         .setCompactRevision(compacted)
         .setNowUnixSeconds(now)
@@ -173,17 +172,13 @@ final class InspectResponses {
     Coverage.Builder reach = reach(undo, revision);
     undo.excludedAfter(revision, keys).forEach(prefix -> reach.addExcluded(string(prefix)));
     undo.evictedAfter(revision, keys)
-        .forEach((prefix, last) -> {
-          reach
-              .addEvictionsBuilder()
-              .setPrefix(string(prefix))
-              .setRevision(last.revision())
-              .setUnixSeconds(undo.secondsOf(last.revision()))
-              .setDeletionRevision(last.deletion());
-          if (last.deletion() > 0) {
-            reach.addExcluded(string(prefix));
-          }
-        });
+        .forEach((prefix, last) ->
+            reach
+                .addEvictionsBuilder()
+                .setPrefix(string(prefix))
+                .setRevision(last.revision())
+                .setUnixSeconds(undo.secondsOf(last.revision()))
+                .setDeletionRevision(last.deletion()));
     return reach;
   }
 

@@ -246,9 +246,8 @@ public final class KvService implements KV {
 
   @Override
   public CompletionStage<CompactionResponse> compact(CompactionRequest request) {
-    return node.cluster()
-        .rootRequests()
-        .propose(
+    return node.requests()
+        .proposeRequested(
             shared.authenticator().requester(call.context()),
             new StateMachineCommand.Compact(request.getRevision()))
         .thenCompose(response ->

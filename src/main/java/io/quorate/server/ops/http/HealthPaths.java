@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.io.JsonStringEncoder;
 
 /**
  * The routes {@code /livez}, {@code /readyz} and {@code /health}, with the rules of etcd 3.7.3. A
@@ -114,7 +115,7 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
   private void health(Reply reply, String reason) {
     boolean passes = reason.isEmpty();
     (passes ? healthy : unhealthy).increment();
-    String escaped = reason.replace("\\", "\\\\").replace("\"", "\\\"");
+    String escaped = String.valueOf(JsonStringEncoder.getInstance().quoteAsCharArray(reason));
     String body = "{\"health\":\"" + passes + "\",\"reason\":\"" + escaped + "\"}";
     if (passes) {
       HttpReplies.send(reply, HttpReplies.TEXT, body);

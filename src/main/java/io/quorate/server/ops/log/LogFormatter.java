@@ -7,8 +7,8 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import io.quorate.server.config.ServerConfig.LogFormat;
 import java.time.Instant;
-import java.time.LocalDateTime;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +23,9 @@ import org.slf4j.event.KeyValuePair;
 public final class LogFormatter {
   private static final String OWN_PREFIX = "io.quorate.";
   private static final int LINE_CHARS = 256;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSX", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
 
   private LogFormatter() {}
 
@@ -36,7 +39,7 @@ public final class LogFormatter {
     String logger = shorten(event.getLoggerName());
     if (format == LogFormat.JSON) {
       line.append("{\"level\":\"").append(level).append("\",\"ts\":\"");
-      timestamp(line, event.getInstant());
+      TIME.formatTo(event.getInstant(), line);
       line.append("\",\"logger\":");
       quote(line, logger);
       line.append(",\"msg\":");
@@ -44,7 +47,7 @@ public final class LogFormatter {
       fields(line, event, ",", ":");
       return line.append("}\n").toString();
     }
-    timestamp(line, event.getInstant());
+    TIME.formatTo(event.getInstant(), line);
     line.append('\t').append(level).append('\t').append(logger).append('\t');
     escape(line, String.valueOf(event.getFormattedMessage()), false);
     int before = line.length();
@@ -145,28 +148,6 @@ public final class LogFormatter {
         line.append(c);
       }
     }
-  }
-
-  private static void timestamp(StringBuilder line, Instant instant) {
-    LocalDateTime time =
-        LocalDateTime.ofEpochSecond(instant.getEpochSecond(), instant.getNano(), ZoneOffset.UTC);
-    digits(line, time.getYear(), 4);
-    digits(line, time.getMonthValue(), 2, '-');
-    digits(line, time.getDayOfMonth(), 2, '-');
-    digits(line, time.getHour(), 2, 'T');
-    digits(line, time.getMinute(), 2, ':');
-    digits(line, time.getSecond(), 2, ':');
-    digits(line, time.getNano() / 1_000, 6, '.');
-    line.append('Z');
-  }
-
-  private static void digits(StringBuilder line, int number, int width, char before) {
-    digits(line.append(before), number, width);
-  }
-
-  private static void digits(StringBuilder line, int number, int width) {
-    String text = Integer.toString(number);
-    line.append("000000", 0, width - text.length()).append(text);
   }
 
   /** The name of a logger without the prefix that all of Quorate have. */

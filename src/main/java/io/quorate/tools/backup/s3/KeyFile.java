@@ -1,5 +1,6 @@
 package io.quorate.tools.backup.s3;
 
+import io.quorate.platform.files.TextFiles;
 import io.quorate.tools.backup.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ final class KeyFile {
       Pattern.compile("(?is)\\s*(aws_\\w+)\\s*[=:\\s](.*?)(?:\\s[#;].*)?");
 
   private static final String DEFAULT = "default";
-  private static final int BYTE_ORDER_MARK = 0xFEFF;
 
   private KeyFile() {}
 
@@ -34,7 +34,7 @@ final class KeyFile {
   static Properties read(Path file, S3Options options) throws BackupException {
     Map<String, Properties> profiles;
     try {
-      profiles = profiles(text(file));
+      profiles = profiles(TextFiles.decode(Files.readAllBytes(file)));
     } catch (IOException e) {
       throw new BackupException("cannot read the access key in " + file, e);
     }
@@ -50,12 +50,6 @@ final class KeyFile {
               .formatted(file, name, profiles.keySet()));
     }
     return profile;
-  }
-
-  /** The text of a file, without the byte order mark that editors on Windows write. */
-  static String text(Path file) throws IOException {
-    String text = Files.readString(file);
-    return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }
 
   private static Map<String, Properties> profiles(String text) {

@@ -1,5 +1,6 @@
 package io.quorate.tools.backup.s3;
 
+import io.quorate.platform.files.TextFiles;
 import io.quorate.tools.backup.BackupException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ record SharedProfile(String name, ProfileFile files) {
 
   private static ProfileFile parse(Path file, ProfileFile.Type type) throws BackupException {
     try {
-      String text = Files.exists(file) ? KeyFile.text(file) : "";
+      String text = Files.exists(file) ? TextFiles.decode(Files.readAllBytes(file)) : "";
       return ProfileFile.builder().type(type).content(text).build();
     } catch (IOException | IllegalArgumentException | IllegalStateException e) {
       throw new BackupException("cannot read the profiles in " + file + ": " + e, e);

@@ -2,13 +2,13 @@ package io.quorate.tools.ctl.command;
 
 import io.quorate.base.GoText;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.DeleteRangeRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.output.Output;

@@ -1,8 +1,6 @@
 package io.quorate.tools.ctl.command;
 
 import com.google.protobuf.ByteString;
-import io.quorate.base.Bytes;
-import io.quorate.base.RawText;
 import io.quorate.client.recipe.Election;
 import io.quorate.client.recipe.Election.Leader;
 import io.quorate.client.recipe.Election.Leadership;
@@ -60,7 +58,7 @@ final class ElectCommand {
   private static void campaign(
       Session session, Connection connection, Election election, String proposal) {
     CompletableFuture<Leadership> campaign =
-        election.campaign(Bytes.wrap(RawText.bytes(proposal))).toCompletableFuture();
+        election.campaign(UserInput.key(proposal)).toCompletableFuture();
     var _ =
         Interruption.during(
             () -> {

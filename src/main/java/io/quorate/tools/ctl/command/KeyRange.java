@@ -2,7 +2,6 @@ package io.quorate.tools.ctl.command;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
-import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flags;
@@ -44,7 +43,7 @@ record KeyRange(ByteString key, ByteString end) {
 
   /** All keys with a prefix; all keys if it is empty. */
   static KeyRange prefix(String prefix) {
-    Interval all = Interval.prefix(Bytes.wrap(RawText.bytes(prefix)));
+    Interval all = Interval.prefix(UserInput.key(prefix));
     return new KeyRange(bytes(all.key()), bytes(all.end()));
   }
 

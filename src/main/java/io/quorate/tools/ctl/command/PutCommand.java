@@ -35,7 +35,7 @@ final class PutCommand {
   }
 
   private static void run(Session session, List<String> arguments) {
-    PutRequest request = request(session.flags(), arguments, session.in()::all);
+    PutRequest request = request(session.flags(), arguments, session.stdin()::all);
     PutResponse response = session.connect().call(RpcMethods.PUT, request);
     session.print(
         Report.of(response)

@@ -2,11 +2,11 @@ package io.quorate.tools.ctl.command;
 
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.cli.SnapshotSave;
 import io.quorate.tools.ctl.flags.Flag;
 import io.quorate.tools.ctl.session.Command;

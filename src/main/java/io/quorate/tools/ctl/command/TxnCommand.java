@@ -63,7 +63,7 @@ final class TxnCommand {
       session.out().line(title).flush();
     }
     while (true) {
-      String line = session.in().line();
+      String line = session.stdin().line();
       if (line == null) {
         throw new CommandException(Exit.INVALID_INPUT, "EOF");
       }

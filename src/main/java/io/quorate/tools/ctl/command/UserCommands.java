@@ -119,9 +119,9 @@ final class UserCommands {
 
   private static String readPassword(Session session, String user) {
     if (session.flags().isSet("interactive")) {
-      return session.in().newPassword(user);
+      return session.stdin().newPassword(user);
     }
-    String line = session.in().line();
+    String line = session.stdin().line();
     return line == null ? "" : UserInput.text("the password", line.strip());
   }
 

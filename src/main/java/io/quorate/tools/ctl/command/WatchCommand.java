@@ -124,7 +124,7 @@ final class WatchCommand {
     KeyValueText text = GetCommand.text(session, false);
     Connection connection = session.connect();
     List<WatchFeed> feeds = new ArrayList<>();
-    for (String line = session.in().line(); line != null; line = session.in().line()) {
+    for (String line = session.stdin().line(); line != null; line = session.stdin().line()) {
       List<String> words = ArgumentSplitter.of(line);
       String verb = words.isEmpty() ? "" : words.get(0);
       if (verb.equals("progress")) {

@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.GoDuration;
 import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
-import io.quorate.base.RawText;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.ctl.text.UserInput;
@@ -189,7 +188,7 @@ public final class Flags {
 
   /** The value of a text that is a key. */
   public Bytes bytes(String name) {
-    return Bytes.wrap(RawText.bytes(typed(name)));
+    return UserInput.key(typed(name));
   }
 
   /** The value of a text that is a path; refused if it would name another file. */

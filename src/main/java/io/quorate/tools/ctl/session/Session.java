@@ -68,7 +68,7 @@ public final class Session {
   }
 
   /** Standard input. */
-  public Prompt in() {
+  public Prompt stdin() {
     return prompt;
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.tools.ctl.text;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.Bytes;
 import io.quorate.base.RawText;
 import io.quorate.platform.process.PlatformText;
 import io.quorate.tools.cli.CommandException;
@@ -14,7 +15,12 @@ import java.util.Optional;
 public final class UserInput {
   private UserInput() {}
 
-  /** A key or value. */
+  /** A key or value for the Java client. */
+  public static Bytes key(String typed) {
+    return Bytes.wrap(RawText.bytes(typed));
+  }
+
+  /** A key or value for a request. */
   public static ByteString bytes(String typed) {
     return ByteString.copyFrom(RawText.bytes(typed));
   }

@@ -4,7 +4,6 @@ import static io.quorate.client.wire.RpcMethod.Idempotency.ANY_ENDPOINT;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
-import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
@@ -21,6 +20,7 @@ import io.quorate.tools.ctl.output.Cells;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.inspect.Inspector;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -101,7 +101,7 @@ final class PurgeCommand {
   }
 
   private static EraseRequest erasure(String typed, boolean isPrefix) {
-    Bytes key = Bytes.wrap(RawText.bytes(typed));
+    Bytes key = UserInput.key(typed);
     Interval keys = isPrefix ? Interval.prefix(key) : Interval.of(key);
     return EraseRequest.newBuilder()
         .setKey(ByteString.copyFrom(keys.key().unsafeArray()))

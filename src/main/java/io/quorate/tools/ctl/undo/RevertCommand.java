@@ -2,7 +2,6 @@ package io.quorate.tools.ctl.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -15,6 +14,7 @@ import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.RevisionFlags;
 import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.ClusterTimeline;
@@ -77,7 +77,7 @@ public final class RevertCommand {
     } else if (arguments.isEmpty()) {
       this.scope = Scope.of(Interval.all());
     } else {
-      Bytes key = Bytes.wrap(RawText.bytes(arguments.get(0)));
+      Bytes key = UserInput.key(arguments.get(0));
       this.scope = Scope.of(flags.isSet("prefix") ? Interval.prefix(key) : Interval.of(key));
     }
   }
@@ -206,7 +206,7 @@ public final class RevertCommand {
 
   private void revertToState(Connection connection, ClusterTimeline cluster, boolean isBackup) {
     Client client = connection.client();
-    // Not the cluster's clock for backups: it may be an earlier release, or etcd.
+    // Not the cluster's clock for backups: it may be etcd.
     Optional<Instant> time =
         isBackup && flags.isGiven("time")
             ? Optional.of(TimeText.parse(flags.text("time"), ZoneId.systemDefault(), Instant::now))

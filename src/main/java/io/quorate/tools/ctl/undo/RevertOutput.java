@@ -3,7 +3,7 @@ package io.quorate.tools.ctl.undo;
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.client.KeyValue;
-import io.quorate.tools.cli.ProgressLine;
+import io.quorate.platform.log.ProgressLine;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;

@@ -1,7 +1,5 @@
 package io.quorate.tools.ctl.undo;
 
-import io.quorate.base.Bytes;
-import io.quorate.base.RawText;
 import io.quorate.client.Interval;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.ctl.flags.Flag;
@@ -9,6 +7,7 @@ import io.quorate.tools.ctl.flags.Flags;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
+import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.Deletions;
@@ -50,7 +49,7 @@ public final class UndoCommands {
       throw CommandException.badArguments(
           "undo list takes at most one prefix, and a positive --limit");
     }
-    Interval keys = Interval.prefix(Bytes.wrap(RawText.bytes(String.join("", arguments))));
+    Interval keys = Interval.prefix(UserInput.key(String.join("", arguments)));
     Flags flags = session.flags();
     Connection connection = session.connect();
     Deletions.Listing listed =

@@ -2,6 +2,7 @@ package io.quorate.tools.utl.backup;
 
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
+import io.quorate.platform.log.Progress;
 import io.quorate.tools.backup.ClusterHistory;
 import io.quorate.tools.utl.flags.MemberFlags;
 import java.time.Duration;
@@ -20,7 +21,6 @@ final class BackupClients implements ClusterHistory.Clients, AutoCloseable {
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
   private final MemberFlags member;
-  private final Runnable onLongCall;
   private Open open;
 
   private record Open(Client quick, Client patient, Client snapshots) {
@@ -32,9 +32,8 @@ final class BackupClients implements ClusterHistory.Clients, AutoCloseable {
     }
   }
 
-  BackupClients(MemberFlags member, Runnable onLongCall) {
+  BackupClients(MemberFlags member) {
     this.member = member;
-    this.onLongCall = onLongCall;
     this.open = Open.of(member);
   }
 
@@ -60,7 +59,7 @@ final class BackupClients implements ClusterHistory.Clients, AutoCloseable {
 
   @Override
   public void onLongCall() {
-    onLongCall.run();
+    Progress.current().report("comparing the keys with the cluster", 0, 0);
   }
 
   /** Replaces all clients. */

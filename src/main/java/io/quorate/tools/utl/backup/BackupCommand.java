@@ -1,6 +1,8 @@
 package io.quorate.tools.utl.backup;
 
 import io.quorate.client.Client;
+import io.quorate.platform.log.Progress;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.backup.Backup;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupPart;
@@ -9,10 +11,9 @@ import io.quorate.tools.backup.BaseSaver;
 import io.quorate.tools.backup.ClusterHistory;
 import io.quorate.tools.backup.MetricsFile;
 import io.quorate.tools.backup.Retention;
-import io.quorate.tools.backup.Room;
+import io.quorate.tools.backup.SpaceCheck;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.cli.SnapshotSave;
 import io.quorate.tools.utl.flags.MemberFlags;
 import io.quorate.tools.utl.flags.TimeSpan;
@@ -93,8 +94,7 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Mixin private MemberFlags member = new MemberFlags();
 
-  // Both belong to the present run.
-  private volatile Optional<ProgressBar> progress = Optional.empty();
+  /** Belongs to the present run. */
   private Optional<BackupPart> newest = Optional.empty();
 
   @Override
@@ -105,9 +105,8 @@ public final class BackupCommand implements Callable<Integer> {
   private void run() throws IOException {
     Duration baseAge = TimeSpan.parse("--base-every", baseEvery);
     Retention.Flags kept = retention();
-    try (BackupTarget open = new ShownTarget(target.openToWrite(), this::bar, "backing up");
-        BackupClients clients =
-            new BackupClients(member, () -> bar().begin("comparing the keys with the cluster"))) {
+    try (BackupTarget open = target.openToWrite();
+        BackupClients clients = new BackupClients(member)) {
       ClusterHistory cluster = new ClusterHistory(clients, target.workDir());
       Backup backup =
           new Backup(
@@ -143,8 +142,7 @@ public final class BackupCommand implements Callable<Integer> {
     }
     return new Retention.Flags(
         keep,
-        keepFor.map(age -> age.equals("0") ? Duration.ZERO : TimeSpan.parse("--keep-for", age)),
-        every.isPresent());
+        keepFor.map(age -> age.equals("0") ? Duration.ZERO : TimeSpan.parse("--keep-for", age)));
   }
 
   private void repeat(Backup backup, BackupClients clients, Retention.Flags kept, Duration pause)
@@ -175,16 +173,12 @@ public final class BackupCommand implements Callable<Integer> {
     }
   }
 
-  private ProgressBar bar() {
-    return progress.orElseThrow();
-  }
-
   private void backUp(Backup backup, Retention.Flags kept) throws IOException {
     PrintWriter err = spec.commandLine().getErr();
     try (ProgressBar bar = ProgressBar.inLines(line -> print(err, line), "backing up")) {
-      progress = Optional.of(bar);
-      if (backUpAndExpire(backup, kept).compareTo(EXPIRY_LAG_MAX) > 0) {
-        backUpAndExpire(backup, kept);
+      Duration lag = bar.progress().call(() -> backUpAndExpire(backup, kept));
+      if (lag.compareTo(EXPIRY_LAG_MAX) > 0) {
+        bar.progress().call(() -> backUpAndExpire(backup, kept));
       }
     }
   }
@@ -214,8 +208,9 @@ public final class BackupCommand implements Callable<Integer> {
 
   private void save(Client client, long total, FileChannel file, Runnable onData)
       throws BackupException {
-    Room.check(target.workDir(), total, "the snapshot for a base");
-    bar().begin("saving a snapshot");
+    SpaceCheck.check(target.workDir(), total, "the snapshot for a base");
+    Progress progress = Progress.current();
+    progress.reportBytes("saving a snapshot", 0, total);
     try {
       SnapshotSave.fetch(
           client.maintenance().nativeSnapshot(),
@@ -223,12 +218,12 @@ public final class BackupCommand implements Callable<Integer> {
           member.timeout(),
           bytes -> {
             onData.run();
-            bar().show(bytes, total);
+            progress.reportBytes("saving a snapshot", bytes, total);
           });
     } catch (CommandException e) {
       throw new BackupException(
           String.valueOf(e.getMessage()), Objects.requireNonNullElse(e.getCause(), e));
     }
-    bar().begin("verifying the snapshot");
+    progress.report("verifying the snapshot", 0, 0);
   }
 }

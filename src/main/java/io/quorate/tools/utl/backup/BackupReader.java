@@ -3,6 +3,7 @@ package io.quorate.tools.utl.backup;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.platform.files.Compression;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupTarget;
@@ -10,7 +11,6 @@ import io.quorate.tools.backup.PointSearch;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
 import io.quorate.tools.backup.ScratchFolder;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.revert.DeletionStart;
 import io.quorate.tools.revert.KeyState;
@@ -70,8 +70,9 @@ public final class BackupReader {
       if (file.isPresent()) {
         return ofSnapshot(file.get(), point, scratch, notes);
       }
-      try (BackupTarget open = new ShownTarget(reader.target.open(), () -> bar, "restoring")) {
-        return reader.ofBackups(reader.target.files(open), point, scratch, notes);
+      try (BackupTarget open = reader.target.open()) {
+        return bar.progress()
+            .call(() -> reader.ofBackups(reader.target.files(open), point, scratch, notes));
       }
     } catch (IOException | RuntimeException e) {
       scratch.close();

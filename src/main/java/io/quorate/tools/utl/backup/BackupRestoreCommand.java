@@ -11,8 +11,8 @@ import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Listing;
 import io.quorate.tools.backup.PointSearch;
 import io.quorate.tools.backup.RestorePoint;
-import io.quorate.tools.backup.Room;
 import io.quorate.tools.backup.ScratchFolder;
+import io.quorate.tools.backup.SpaceCheck;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
@@ -103,7 +103,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       Optional<RestorePoint.Users> choice = choice();
       RestorePoint point = point(cluster.search(files, listing, scratch));
       BackupPart withUsers = point.users(files, choice);
-      Room.checkRestore(files, point, scratch, member.dataDir());
+      SpaceCheck.checkRestore(files, point, scratch, member.dataDir());
       note("restoring from the base " + point.chain().base().name());
       SnapshotSource base = rows.source(scratch.snapshot(), member.skipsHashCheck());
       return create(

@@ -6,9 +6,9 @@ import io.quorate.node.datadir.DefaultDataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.datadir.StoreSource;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.offline.MemberFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -158,37 +158,17 @@ public final class NewMember {
       StoreSource source, LongUnaryOperator revisions, String what, PrintWriter err) {
     refuseIfBehindItsLog(source.path().toAbsolutePath().normalize());
     ProgressBar bar = ProgressBar.of(err, what);
-    DefaultDataDir.Restore restore =
-        dir -> {
-          MemberIdentity identity =
-              SnapshotRestore.restore(
-                  new SnapshotRestore.Request(
-                      source,
-                      dir,
-                      new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised),
-                      revisions),
-                  bar::show);
-          bar.end();
-          err.println(
-              "restored member "
-                  + MemberIdentity.hex(identity.memberId())
-                  + " of cluster "
-                  + MemberIdentity.hex(identity.clusterId())
-                  + " in "
-                  + dir);
-        };
+    Path dir =
+        dataDir.isEmpty() ? DefaultDataDir.of(Path.of(""), name).toRestore() : Path.of(dataDir);
+    var cluster = new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised);
     try {
-      if (dataDir.isEmpty()) {
-        DefaultDataDir dirs = DefaultDataDir.of(Path.of(""), name);
-        dirs.restore(restore, text -> err.println("Warning: " + text));
-        if (dirs.hasTwoCopies()) {
-          err.println(
-              "%s and %s are two copies of all data; delete the directory that you do not use"
-                  .formatted(dirs.ofEtcd(), dirs.ofQuorate()));
-        }
-      } else {
-        restore.into(Path.of(dataDir));
-      }
+      MemberIdentity identity =
+          SnapshotRestore.restore(
+              new SnapshotRestore.Request(source, dir, cluster, revisions), bar::show);
+      bar.end();
+      err.printf(
+          "restored member %s of cluster %s in %s%n",
+          MemberIdentity.hex(identity.memberId()), MemberIdentity.hex(identity.clusterId()), dir);
       err.flush();
     } catch (DataDirException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);

@@ -1,9 +1,9 @@
 package io.quorate.tools.utl.migrate;
 
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.offline.EtcdExport;
 import java.io.PrintWriter;
 import java.nio.file.Path;

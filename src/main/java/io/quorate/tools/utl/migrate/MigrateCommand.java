@@ -3,6 +3,7 @@ package io.quorate.tools.utl.migrate;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ClientException;
+import io.quorate.platform.log.Progress;
 import io.quorate.platform.threads.Daemons;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
@@ -40,8 +41,6 @@ import picocli.CommandLine.Spec;
 public final class MigrateCommand implements Callable<Integer> {
   /** The time-out of a call: that long, a cluster may be out of reach. */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
-
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
   private static final Duration FINAL_COMPARISON_MAX = Duration.ofSeconds(2);
 
@@ -161,7 +160,7 @@ public final class MigrateCommand implements Callable<Integer> {
                 new MigrationSide("--to", copyClient, to, urls -> builder(copy.at(urls))),
                 workDir,
                 new Migration.Times(
-                    REPORT_INTERVAL, FINAL_COMPARISON_MAX, REFUSAL_MAX, CALL_TIMEOUT),
+                    Progress.INTERVAL, FINAL_COMPARISON_MAX, REFUSAL_MAX, CALL_TIMEOUT),
                 this::say)) {
       countEnters(System.in);
       KeyComparison.Match last = migration.run(() -> enters.get() > 0);

@@ -1,7 +1,7 @@
 package io.quorate.tools.utl.offline;
 
 import io.quorate.node.datadir.DataDirException;
-import io.quorate.platform.log.LongWorkPrinter;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
@@ -40,8 +40,13 @@ public final class RepairCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    try (ProgressBar bar = ProgressBar.inLines(spec.commandLine().getErr()::println, "repairing")) {
+      return bar.progress().call(this::run);
+    }
+  }
+
+  private int run() {
     PrintWriter out = spec.commandLine().getOut();
-    Runnable endProgress = LongWorkPrinter.start(spec.commandLine().getErr()::println);
     try (MemberFiles member = MemberFiles.open(Arguments.onlyPath(paths))) {
       Repair repair = Repair.plan(member);
       repair.steps().forEach(out::println);
@@ -56,8 +61,6 @@ public final class RepairCommand implements Callable<Integer> {
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
-    } finally {
-      endProgress.run();
     }
   }
 }

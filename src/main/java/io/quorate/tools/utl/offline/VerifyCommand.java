@@ -1,7 +1,7 @@
 package io.quorate.tools.utl.offline;
 
 import io.quorate.node.datadir.DataDirException;
-import io.quorate.platform.log.LongWorkPrinter;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
@@ -36,8 +36,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    try (ProgressBar bar = ProgressBar.inLines(spec.commandLine().getErr()::println, "verifying")) {
+      return bar.progress().call(this::run);
+    }
+  }
+
+  private int run() {
     Path path = Arguments.onlyPath(paths);
-    Runnable endProgress = LongWorkPrinter.start(spec.commandLine().getErr()::println);
     try {
       Verification result = verify(path);
       PrintWriter out = spec.commandLine().getOut();
@@ -49,8 +54,6 @@ public final class VerifyCommand implements Callable<Integer> {
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
-    } finally {
-      endProgress.run();
     }
   }
 

@@ -1,10 +1,10 @@
 package io.quorate.tools.utl.snapshot;
 
 import io.quorate.node.etcdformat.AnySnapshot;
+import io.quorate.platform.log.ProgressBar;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.ProgressBar;
 import io.quorate.tools.utl.flags.Arguments;
 import io.quorate.tools.utl.flags.ToolOptions;
 import java.io.IOException;

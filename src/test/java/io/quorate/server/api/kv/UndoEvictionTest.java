@@ -55,7 +55,7 @@ class UndoEvictionTest {
                 .setDeletionRevision(5)
                 .setUnixSeconds(200)
                 .build());
-    assertThat(coverage(4, "a/1").getExcludedList()).containsExactly(prefix);
+    assertThat(coverage(4, "a/1").getExcludedList()).isEmpty();
     assertThat(coverage(5, "a/1").getEvictionsList()).isEmpty();
     assertThat(coverage(3, "b/").getExcludedList()).isEmpty();
     assertThat(coverage(1, "b/y").getExcludedList()).isEmpty();

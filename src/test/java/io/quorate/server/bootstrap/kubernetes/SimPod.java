@@ -339,7 +339,6 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
             known.incarnation(),
             state.summary().raised(),
             ClusterVersions.INITIAL,
-            false,
             StateMachine.EMPTY_STORE_BYTES,
             0,
             AppliedTerms.NONE));
@@ -477,11 +476,6 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
     return completedFuture(steps)
         .thenAccept(volume.group::change)
         .thenApply(done -> new CommandResponse.Members(0, volume.known.members()));
-  }
-
-  @Override
-  public CompletionStage<Requester> toName(Requester requester) {
-    return completedFuture(requester);
   }
 
   @Override

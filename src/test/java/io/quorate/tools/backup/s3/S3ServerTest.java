@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
-import io.quorate.testkit.ProgramRunner;
-import io.quorate.testkit.Servers;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
@@ -152,53 +150,6 @@ class S3ServerTest {
 
     private String backup(String... args) throws IOException {
       return UtlRun.ok(arguments(args).toArray(String[]::new));
-    }
-
-    private String released(String... args) throws Exception {
-      List<String> command = new ArrayList<>(List.of(Servers.released().get(0), "utl"));
-      command.addAll(arguments(args));
-      ProgramRunner.Result result =
-          ProgramRunner.run(command, folder, folder.resolve("output"), "", Duration.ofMinutes(5));
-      assertThat(result.exit()).as(result.output()).isZero();
-      return result.output();
-    }
-
-    @Test
-    void sharesItsTargetWithAJobOfTheLastRelease(Quorate quorate, Client client) throws Exception {
-      String member = "--endpoints=" + quorate.endpoints().get(0);
-      String base = "--base-every=1ms";
-      BackupTarget target = S3Target.open(options(prefix).build());
-      released(member, "--keep-for=90d", "--command-timeout=60s");
-      for (int i = 0; i < 9; i++) {
-        client.put("k", "v" + i).toCompletableFuture().join();
-        if (i == 7) {
-          // Without its next run, the others would count as the job.
-          released(member, "--keep-for=90d", "--command-timeout=60s");
-        }
-        backup(member, base);
-      }
-      assertThat(backup(member, "--keep-for=90d")).doesNotContain("deleting");
-      assertThat(backup(member)).doesNotContain("deleting", "Warning");
-      List<String> bases = bases(target);
-      assertThat(bases).hasSize(10);
-
-      String mark = bases.get(1).replaceFirst("-\\d+\\.base", ".lost");
-      target.write(mark, out -> out.write(1));
-      assertThat(backup(member, "--keep=1", "--keep-for=0").lines())
-          .filteredOn(line -> line.startsWith("deleting chain "))
-          .hasSize(8);
-      assertThat(bases(target)).containsExactly(bases.get(1), bases.get(9));
-
-      long revision = client.put("k", "last").toCompletableFuture().join().revision();
-      assertThat(released(member, "--command-timeout=60s")).contains(".changes");
-      assertThat(target.names()).contains(mark, "quorate.retention");
-      assertThat(released("restore", "--data-dir=" + folder.resolve(prefix)))
-          .contains("restored revision " + revision);
-      backup("verify");
-    }
-
-    private List<String> bases(BackupTarget target) throws IOException {
-      return target.names().stream().filter(name -> name.endsWith(".base")).sorted().toList();
     }
 
     @Test

@@ -1,13 +1,10 @@
-package io.quorate.node.raft;
+package io.quorate.platform.log;
 
-import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Adds the progress of long work to log messages. Times are in nanoseconds. Not thread-safe. */
 public final class ProgressMeter {
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
-
   private record Sample(long done, long remaining, long nanos) {}
 
   private final String unit;
@@ -23,7 +20,7 @@ public final class ProgressMeter {
 
   /** Whether it is time to log the {@link #progress}. */
   public boolean isDue(long now) {
-    return now - last.nanos() >= INTERVAL.toNanos();
+    return now - last.nanos() >= Progress.INTERVAL.toNanos();
   }
 
   /** Adds what remains, the recent rate, and when the work will end at that rate. */

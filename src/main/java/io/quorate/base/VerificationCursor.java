@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Follows a verification, which scans the tables of a store in a fixed order. It may continue one
  * that was interrupted, if the store has not changed since. One thread.
  */
-public final class Bookmark {
+public final class VerificationCursor {
   /** The longest key that a position keeps when it is encoded, in bytes. */
   private static final int KEY_BYTES_MAX = 511;
 
@@ -61,14 +61,14 @@ public final class Bookmark {
   /**
    * @param listener hears of positions before which everything is intact
    */
-  public Bookmark(Position from, Consumer<Position> listener) {
+  public VerificationCursor(Position from, Consumer<Position> listener) {
     this.from = from;
     this.listener = listener;
   }
 
   /** Follows a verification from its start. */
-  public static Bookmark of(Consumer<Position> listener) {
-    return new Bookmark(Position.START, listener);
+  public static VerificationCursor of(Consumer<Position> listener) {
+    return new VerificationCursor(Position.START, listener);
   }
 
   /** Begins the next scan; returns where, or null if it is already complete. */

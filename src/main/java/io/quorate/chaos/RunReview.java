@@ -15,11 +15,11 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Checks the history of a finished run and writes the report and the summary. */
-final class HistoryCheck {
+final class RunReview {
   /** The name of the report in the folder of a run. */
   static final String REPORT_FILE = "report.html";
 
-  private HistoryCheck() {}
+  private RunReview() {}
 
   /** Returns the history at {@code place}, which is a file or the folder of a run. */
   static Path historyFile(Path place) throws IOException {

@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Checks the free space before work on a whole store begins. */
-public final class Room {
+public final class SpaceCheck {
   /** A kubelet evicts pods if less than this part of its node's disk is free. */
   private static final double NODE_FREE_SHARE_MIN = 0.15;
 
-  private Room() {}
+  private SpaceCheck() {}
 
   /** The free space of {@code dir}. The temporary files of a pod are on the disk of its node. */
   static long freeBytes(Path dir) {

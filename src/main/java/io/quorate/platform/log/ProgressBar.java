@@ -1,8 +1,9 @@
-package io.quorate.tools.cli;
+package io.quorate.platform.log;
 
 import io.quorate.platform.threads.Daemons;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -10,23 +11,21 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * The progress of long work: a bar in one line of a terminal, or else a line every ten seconds. A
- * step that reports no bytes shows how long it has taken. Thread-safe.
+ * Prints a {@link Progress}: as a bar in one line of a terminal, or else as a line every ten
+ * seconds. A task that counts nothing shows how long it has taken. Thread-safe.
  */
 public final class ProgressBar implements AutoCloseable {
   private static final int WIDTH = 30;
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long LINE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final double MIB = 1 << 20;
   private static final double NANOS = 1e9;
 
   private final ProgressLine to;
   private final LongSupplier nanoTime;
   private final CountDownLatch ended = new CountDownLatch(1);
-  private String what;
-  private long bytes;
-  private long total;
+  private final Progress progress = new Progress();
+  private final String what;
+  private Progress.Task task;
   private long beginNanos;
   private long lastNanos;
 
@@ -37,6 +36,7 @@ public final class ProgressBar implements AutoCloseable {
   ProgressBar(ProgressLine to, String what, LongSupplier nanoTime) {
     this.to = to;
     this.what = what;
+    this.task = new Progress.Task(what, 0, 0, false);
     this.nanoTime = nanoTime;
     this.beginNanos = nanoTime.getAsLong();
     this.lastNanos = beginNanos;
@@ -57,7 +57,7 @@ public final class ProgressBar implements AutoCloseable {
   public static <T> T during(PrintWriter err, String what, Supplier<T> work) {
     ProgressBar bar = of(err, what);
     try (bar) {
-      return work.get();
+      return bar.progress.call(work::get);
     }
   }
 
@@ -66,7 +66,7 @@ public final class ProgressBar implements AutoCloseable {
         "progress",
         () -> {
           try {
-            while (!ended.await(TICK_NANOS, TimeUnit.NANOSECONDS)) {
+            while (!ended.await(PAUSE_NANOS, TimeUnit.NANOSECONDS)) {
               tick();
             }
           } catch (InterruptedException e) {
@@ -76,29 +76,26 @@ public final class ProgressBar implements AutoCloseable {
     return this;
   }
 
-  /** Begins the next step of the work. */
-  public synchronized void begin(String step) {
-    what = step;
-    bytes = 0;
-    total = 0;
-    beginNanos = nanoTime.getAsLong();
+  /** What this bar shows. */
+  public Progress progress() {
+    return progress;
   }
 
   /** Shows that {@code done} of {@code all} bytes are done; 0 for all means unknown. */
-  public synchronized void show(long done, long all) {
-    if (done < bytes) {
-      begin(what);
-    }
-    bytes = done;
-    total = all;
-    tick();
+  public void show(long done, long all) {
+    progress.reportBytes(what, done, all);
   }
 
   /** Shows the present state, unless that was done recently. */
   synchronized void tick() {
     long now = nanoTime.getAsLong();
+    Progress.Task next = Objects.requireNonNullElse(progress.sample().task(), task);
+    if (!next.name().equals(task.name()) || next.done() < task.done()) {
+      beginNanos = now;
+    }
+    task = next;
     if (ended.getCount() == 0
-        || now - lastNanos < (to.isRewritten() ? PAUSE_NANOS : LINE_PAUSE_NANOS)) {
+        || now - lastNanos < (to.isRewritten() ? PAUSE_NANOS : Progress.INTERVAL.toNanos())) {
       return;
     }
     lastNanos = now;
@@ -111,10 +108,12 @@ public final class ProgressBar implements AutoCloseable {
   }
 
   private String describe(double seconds) {
-    if (bytes == 0) {
-      return what + ", " + (long) seconds + " s so far";
+    long bytes = task.done();
+    long total = task.total();
+    if (bytes == 0 || !task.isBytes()) {
+      return task + ", " + (long) seconds + " s so far";
     }
-    StringBuilder line = new StringBuilder(what).append(' ');
+    StringBuilder line = new StringBuilder(task.name()).append(' ');
     if (total > 0) {
       // The total is an estimate, and may be too small.
       double share = Math.min(1, (double) bytes / total);

@@ -1,4 +1,4 @@
-package io.quorate.tools.cli;
+package io.quorate.platform.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,10 +18,13 @@ class ProgressBarTest {
   void showsProgressAndRateAtMostTenTimesASecond() {
     ProgressBar bar = bar(true);
     bar.show(1 << 20, 4 << 20);
+    bar.tick();
     assertThat(text.toString()).isEmpty();
     now += TimeUnit.MILLISECONDS.toNanos(500);
     bar.show(2 << 20, 4 << 20);
+    bar.tick();
     bar.show(3 << 20, 4 << 20);
+    bar.tick();
     assertThat(text.toString())
         .isEqualTo(
             "\r\u001b[Krestoring [###############---------------]  50 %, 2.0 MiB, 4.0 MiB/s");
@@ -34,6 +37,7 @@ class ProgressBarTest {
     ProgressBar bar = bar(true);
     now += TimeUnit.SECONDS.toNanos(1);
     bar.show(3 << 20, 2 << 20);
+    bar.tick();
     assertThat(text.toString()).contains("[##############################] 100 %, 3.0 MiB");
   }
 
@@ -42,6 +46,7 @@ class ProgressBarTest {
     ProgressBar bar = bar(true);
     now += TimeUnit.SECONDS.toNanos(2);
     bar.show(3 << 20, 0);
+    bar.tick();
     assertThat(text.toString()).isEqualTo("\r\u001b[Krestoring 3.0 MiB, 1.5 MiB/s");
   }
 
@@ -53,7 +58,7 @@ class ProgressBarTest {
       if (second < 12) {
         bar.show(second << 20, 0);
       } else if (second == 12) {
-        bar.begin("verifying");
+        bar.progress().report("verifying", 0, 0);
       }
       bar.tick();
     }
@@ -66,6 +71,7 @@ class ProgressBarTest {
     ProgressBar bar = bar(false);
     now += TimeUnit.SECONDS.toNanos(2);
     bar.show(3 << 20, 4 << 20);
+    bar.tick();
     bar.end();
     assertThat(text.toString()).isEmpty();
   }

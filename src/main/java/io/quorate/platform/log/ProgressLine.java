@@ -1,4 +1,4 @@
-package io.quorate.tools.cli;
+package io.quorate.platform.log;
 
 import java.io.PrintWriter;
 import java.util.function.Consumer;
