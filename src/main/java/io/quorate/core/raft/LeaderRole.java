@@ -346,7 +346,12 @@ final class LeaderRole extends RaftRole {
   private void proposeDeferred() {
     while (!deferred.isEmpty()) {
       Message.Propose next = deferred.element();
-      if (propose(next.entryKind(), next.payloads()) == ProposeResult.TOO_MANY_BYTES) {
+      ProposeResult result = propose(next.entryKind(), next.payloads());
+      // A follower can apply a committed change, and send the next, before this member applies it.
+      boolean followsCommitted =
+          result == ProposeResult.CHANGE_PENDING
+              && core.log().hasUnappliedConfChange(core.log().commit());
+      if (result == ProposeResult.TOO_MANY_BYTES || followsCommitted) {
         return;
       }
       deferredBytes -= sizeBytes(deferred.remove().payloads());
