@@ -200,7 +200,9 @@ public final class RangeReader {
 
   private static KvOpResult.Range readSingle(
       StoreView view, KvOp.Range range, long at, long header) {
-    RevisionRow row = view.get(range.keys().from(), at);
+    Bytes key = range.keys().from();
+    RevisionRow row =
+        range.countOnly() || range.keysOnly() ? view.getWithoutValue(key, at) : view.get(key, at);
     if (row == null) {
       return new KvOpResult.Range(header, List.of(), false, 0);
     }

@@ -438,14 +438,22 @@ public final class StoreView {
           return count;
         }
         if (memory != null && isFirst(memory)) {
-          count += takeMemory(memory) == null ? 0 : 1;
+          pass(memory.key());
+          count += wasLive(memory) ? 1 : 0;
         } else if (keys.main() <= revision) {
           count += keys.isTombstone() ? 0 : 1;
           onDisk = keys.next();
         } else {
-          count += takeDisk(false) == null ? 0 : 1;
+          count += wasLive(keys.row(false)) ? 1 : 0;
+          onDisk = keys.next();
         }
       }
+    }
+
+    /** A key that exists now has existed since its creation, however often it was written. */
+    private boolean wasLive(RevisionRow newest) {
+      return (!newest.isTombstone() && newest.kv().createRevision() <= revision)
+          || live(newestUpTo(newest, revision)) != null;
     }
 
     /** The first row of both memtables; that of the active one where both have the key. */

@@ -116,11 +116,14 @@ public final class TxnPlan {
   }
 
   private static boolean holds(StoreView before, KvOp.Compare compare) {
+    boolean withValues = compare.target() == KvOp.Target.VALUE;
     if (compare.keys().isSingle()) {
-      RevisionRow row = before.get(compare.keys().from(), before.revision());
+      Bytes key = compare.keys().from();
+      long revision = before.revision();
+      RevisionRow row =
+          withValues ? before.get(key, revision) : before.getWithoutValue(key, revision);
       return row == null ? holdsForMissing(compare) : holds(compare, row.kv());
     }
-    boolean withValues = compare.target() == KvOp.Target.VALUE;
     try (StoreView.Scan scan = before.scan(compare.keys(), before.revision(), withValues)) {
       if (!scan.next()) {
         return holdsForMissing(compare);

@@ -98,4 +98,24 @@ class OldVersionCostTest {
             .extracting(MvccKeyValue::modRevision)
             .isEqualTo(revisions));
   }
+
+  @Test
+  void aCountFollowsNoLinksOfKeysThatStillExist() {
+    for (int i = 0; i < 4 * 1_000; i++) {
+      put("pod" + i % 1_000);
+      if (i == 3_500) {
+        harness.flush();
+      }
+    }
+    put("pod-new");
+    KeyRange pods = KeyRange.prefix(Bytes.utf8("pod"));
+    var count =
+        new KvOp.Range(pods, 0, 1_001, KvOp.Sort.NONE, false, true, KvOp.RevisionBounds.NONE);
+    int passed =
+        harness.inView(view -> {
+          assertThat(RangeReader.execute(view, count).count()).isEqualTo(1_000);
+          return view.passedRows();
+        });
+    assertThat(passed).isLessThan(1_010);
+  }
 }
