@@ -53,7 +53,7 @@ final class TxnCommand {
     TxnResponse response = connection.call(RpcMethods.TXN, request.build());
     session.print(
         Report.of(response)
-            .json(isHex -> TxnJson.of(response))
+            .json((isHex, to) -> TxnJson.write(response, to))
             .simple(to -> session.keyValueText().print(response, to))
             .fields(to -> printFields(response, to)));
   }

@@ -8,13 +8,7 @@ import io.quorate.tools.ctl.text.GoJson;
 final class TxnJson {
   private TxnJson() {}
 
-  static String of(TxnResponse response) {
-    GoJson json = new GoJson();
-    write(response, json);
-    return json.toString();
-  }
-
-  private static void write(TxnResponse response, GoJson json) {
+  static void write(TxnResponse response, GoJson json) {
     json.begin('{');
     if (response.hasHeader()) {
       json.name("header").message(response.getHeader());

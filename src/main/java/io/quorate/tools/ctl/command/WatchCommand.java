@@ -215,7 +215,7 @@ final class WatchCommand {
             .build();
     return new Report()
         .protobuf(known)
-        .json(isHex -> json(response))
+        .json((isHex, to) -> write(response, to))
         .simple(to -> response.getEventsList().forEach(event -> text.print(event, to)))
         .fields(to -> {
           to.header(response.getHeader());
@@ -230,8 +230,8 @@ final class WatchCommand {
   }
 
   /** The fields of the response in etcd's client, whose names differ from those on the wire. */
-  private static String json(WatchResponse response) {
-    GoJson json = new GoJson().begin('{').name("Header").message(response.getHeader());
+  private static void write(WatchResponse response, GoJson json) {
+    json.begin('{').name("Header").message(response.getHeader());
     json.name("Events");
     if (response.getEventsCount() == 0) {
       json.raw("null");
@@ -240,7 +240,7 @@ final class WatchCommand {
       response.getEventsList().forEach(json::message);
       json.end(']');
     }
-    return json.name("CompactRevision")
+    json.name("CompactRevision")
         .raw(Long.toString(response.getCompactRevision()))
         .name("Canceled")
         .raw(Boolean.toString(response.getCanceled()))
@@ -248,8 +248,7 @@ final class WatchCommand {
         .raw("false")
         .name("CancelReason")
         .string(response.getCancelReason())
-        .end('}')
-        .toString();
+        .end('}');
   }
 
   private static void execute(List<String> program, Event event, long revision) {

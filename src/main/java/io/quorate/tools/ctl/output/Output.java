@@ -42,7 +42,7 @@ public final class Output {
 
   /** Prints a text, which may be a {@link RawText}. */
   public Output print(String text) {
-    return write(RawText.bytes(text));
+    return write(out -> out.write(RawText.bytes(text)));
   }
 
   /** Prints a text and a line feed. */
@@ -52,14 +52,7 @@ public final class Output {
 
   /** Prints bytes and a line feed. */
   public Output line(ByteString bytes) {
-    try {
-      if (!isBroken) {
-        bytes.writeTo(to);
-      }
-      return print("\n");
-    } catch (IOException e) {
-      throw broken(e);
-    }
+    return write(bytes::writeTo).print("\n");
   }
 
   /** Prints bytes as {@code \x61\x62} and a line feed. */
@@ -73,14 +66,18 @@ public final class Output {
   }
 
   /** Writes a message in its binary form. */
-  public Output write(MessageLite message) {
-    return write(message.toByteArray());
+  public Output message(MessageLite message) {
+    return write(message::writeTo);
   }
 
-  private Output write(byte[] bytes) {
+  private interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private Output write(Content content) {
     try {
       if (!isBroken) {
-        to.write(bytes);
+        content.writeTo(to);
       }
       return this;
     } catch (IOException e) {
@@ -90,13 +87,7 @@ public final class Output {
 
   /** Writes what is buffered. */
   public void flush() {
-    try {
-      if (!isBroken) {
-        to.flush();
-      }
-    } catch (IOException e) {
-      throw broken(e);
-    }
+    write(OutputStream::flush);
   }
 
   /** After a failure nothing more is written. The end of {@code head} behind a pipe is none. */

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.quorate.tools.cli.Table;
 import io.quorate.tools.ctl.text.GoJson;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,7 @@ public final class Report {
   private @Nullable MessageLite protobuf;
   private @Nullable Consumer<Output> simple;
   private @Nullable Consumer<Fields> fields;
-  private @Nullable Function<Boolean, String> json;
+  private @Nullable BiConsumer<Boolean, GoJson> json;
   private @Nullable Table table;
 
   /** A report without any format. */
@@ -24,7 +25,7 @@ public final class Report {
 
   /** The response of a member, which is printed as it is in JSON and as protobuf. */
   public static Report of(Message response) {
-    return new Report().protobuf(response).json(isHex -> GoJson.of(response));
+    return new Report().protobuf(response).json((isHex, to) -> to.message(response));
   }
 
   /** Sets the text for people. */
@@ -41,7 +42,12 @@ public final class Report {
 
   /** Sets the text in JSON; the function learns whether ids are hexadecimal. */
   public Report json(Function<Boolean, String> text) {
-    json = text;
+    return json((isHex, to) -> to.raw(text.apply(isHex)));
+  }
+
+  /** Like {@link #json(Function)}, for a text that may be too large to hold. */
+  public Report json(BiConsumer<Boolean, GoJson> content) {
+    json = content;
     return this;
   }
 
@@ -68,8 +74,12 @@ public final class Report {
       switch (format) {
         case SIMPLE -> present(simple, format).accept(to);
         case FIELDS -> present(fields, format).accept(new Fields(to, isHex));
-        case JSON -> to.line(present(json, format).apply(isHex));
-        case PROTOBUF -> to.write(present(protobuf, format));
+        case JSON -> {
+          BiConsumer<Boolean, GoJson> content = present(json, format);
+          GoJson.print(out -> content.accept(isHex, out), to::print);
+          to.line("");
+        }
+        case PROTOBUF -> to.message(present(protobuf, format));
         case TABLE -> present(table, format).drawnLines().forEach(to::line);
       }
       to.flush();

@@ -7,6 +7,8 @@ import com.google.protobuf.Message;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes JSON as Go's {@code encoding/json} does for the messages of the API: fields have their
@@ -17,12 +19,26 @@ public final class GoJson {
   private static final String ESCAPED = "\b\f\n\r\t\"\\";
   private static final String LETTERS = "bfnrt\"\\";
 
+  /** How much text {@link #print} collects before it passes it on. */
+  private static final int PART_CHARS = 64 << 10;
+
   private final StringBuilder text = new StringBuilder();
+  private @Nullable Consumer<String> parts;
   private boolean needsComma;
 
   /** The JSON of one message. */
   public static String of(Message message) {
     return new GoJson().message(message).toString();
+  }
+
+  /**
+   * Passes the JSON that {@code content} writes to {@code to} in parts, without holding it whole.
+   */
+  public static void print(Consumer<GoJson> content, Consumer<String> to) {
+    GoJson json = new GoJson();
+    json.parts = to;
+    content.accept(json);
+    to.accept(json.toString());
   }
 
   /** Begins an object or a list. */
@@ -67,7 +83,7 @@ public final class GoJson {
 
   /** Writes bytes. */
   public GoJson bytes(ByteString value) {
-    return string(Base64.getEncoder().encodeToString(value.toByteArray()));
+    return raw('"' + Base64.getEncoder().encodeToString(value.toByteArray()) + '"');
   }
 
   /** Writes a message as an object. */
@@ -103,6 +119,10 @@ public final class GoJson {
   }
 
   private void separate() {
+    if (parts != null && text.length() >= PART_CHARS) {
+      parts.accept(text.toString());
+      text.setLength(0);
+    }
     if (needsComma) {
       text.append(',');
     }
