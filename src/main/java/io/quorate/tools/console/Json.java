@@ -97,7 +97,7 @@ final class Json {
 
   /** Adds bytes both exactly and as text. */
   Json bytes(String name, ByteString bytes) {
-    return put(name, ofBytes(bytes));
+    return object(name, ofBytes(bytes));
   }
 
   static Json ofBytes(ByteString bytes) {
