@@ -217,7 +217,7 @@ class InspectorTest extends StoreFixture {
   void saysThatUsageAndTopNeedTheService() {
     Inspector inspector = inspectors().get(usesEtcd() ? 0 : 1);
     assertThatThrownBy(() -> inspector.usage(UsageRequest.getDefaultInstance()))
-        .hasMessage("usage is not available: the member is etcd or an older release of Quorate");
+        .hasMessage("usage is not available: the member is etcd");
     assertThatThrownBy(() -> inspector.top(TopRequest.getDefaultInstance()))
         .isInstanceOfSatisfying(
             ClientException.Refused.class,
