@@ -5,13 +5,16 @@ import io.quorate.net.x509.HandshakeSignatures;
 import io.quorate.net.x509.Identity;
 import io.quorate.net.x509.ReloadingFiles;
 import io.quorate.net.x509.RevocationFile;
+import io.quorate.net.x509.ServerContext;
 import io.quorate.net.x509.TrustedCas;
 import io.quorate.net.x509.Verifier;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -23,8 +26,8 @@ import org.slf4j.Logger;
 
 /**
  * A factory of TLS 1.2 and 1.3 engines with the certificates and CAs of this member. Each
- * connection gets an engine made from the current files, see {@link ReloadingFiles}. Sessions are
- * never resumed, so that a certificate that is no longer trusted cannot be used again. Thread-safe.
+ * connection gets an engine made from the current files, see {@link ReloadingFiles}. Clients can
+ * resume their sessions, see {@link ServerContext}. Thread-safe.
  *
  * <p>As in etcd, a server with a CA file requires client certificates, and a client checks that the
  * server's certificate is valid for the host. Allowed common names and hostnames apply to the
@@ -191,6 +194,7 @@ public final class TlsContext {
   private final Supplier<TrustedCas> authorities;
   private final Verifier.Revocations revoked;
   private final Optional<PeerAddressCheck> addressCheck;
+  private final ServerContext accepting = new ServerContext();
 
   private TlsContext(Settings settings) throws IOException {
     this.settings = settings;
@@ -285,7 +289,8 @@ public final class TlsContext {
 
   /** An engine for an accepted connection; requires {@link #canListen}. */
   public SSLEngine serverEngine() {
-    SSLEngine engine = context(serverIdentity, "").createSSLEngine();
+    Identity own = Objects.requireNonNull(serverIdentity, "no certificate").get();
+    SSLEngine engine = accepting.of(verifier(), own, Instant.now()).createSSLEngine();
     engine.setUseClientMode(false);
     settings.protocol().apply(engine);
     engine.setNeedClientAuth(settings.trust().requiresCertificate());
@@ -299,7 +304,7 @@ public final class TlsContext {
 
   /** An engine for an outgoing connection to {@code host}. */
   public SSLEngine clientEngine(String host, int port) {
-    SSLEngine engine = context(clientIdentity, host).createSSLEngine(host, port);
+    SSLEngine engine = context(host).createSSLEngine(host, port);
     engine.setUseClientMode(true);
     settings.protocol().apply(engine);
     return engine;
@@ -310,18 +315,16 @@ public final class TlsContext {
    * for {@code host}.
    */
   public SSLContext context(String host) {
-    return context(clientIdentity, host);
+    return verifier().context(Optional.ofNullable(clientIdentity).map(ReloadingFiles::get), host);
   }
 
-  private SSLContext context(@Nullable ReloadingFiles<Identity> identity, String dialledHost) {
+  private Verifier verifier() {
     TrustPolicy trust = settings.trust();
-    Verifier verifier =
-        new Verifier(
-            trust.insecureSkipVerify() ? Optional.empty() : Optional.of(authorities.get()),
-            revoked,
-            trust.allowedCommonNames(),
-            trust.allowedHostnames());
-    return verifier.context(Optional.ofNullable(identity).map(ReloadingFiles::get), dialledHost);
+    return new Verifier(
+        trust.insecureSkipVerify() ? Optional.empty() : Optional.of(authorities.get()),
+        revoked,
+        trust.allowedCommonNames(),
+        trust.allowedHostnames());
   }
 
   /** The reason of a failed handshake, in one line that is safe to log. */

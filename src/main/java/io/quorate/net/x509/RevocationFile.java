@@ -69,6 +69,14 @@ public final class RevocationFile implements Verifier.Revocations {
     return current().contains(serial);
   }
 
+  @Override
+  public synchronized Object content() {
+    if (canReread) {
+      refresh();
+    }
+    return content;
+  }
+
   synchronized RevokedSerials current() throws CertificateException {
     if (canReread) {
       refresh();

@@ -1,15 +1,12 @@
 package io.quorate.net.x509;
 
 import java.math.BigInteger;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 
 /**
  * Decides whom a handshake admits, for all ports and for the client, by the rules of etcd: the
@@ -33,6 +30,11 @@ public record Verifier(
 
     /** Whether {@code serial} is revoked; throws if that is not known. May block. */
     boolean contains(BigInteger serial) throws CertificateException;
+
+    /** A value that stays equal for as long as the serial numbers do. May block. */
+    default Object content() {
+      return this;
+    }
   }
 
   /**
@@ -43,16 +45,7 @@ public record Verifier(
    * @param dialledHost the host that a server's certificate must be valid for
    */
   public SSLContext context(Optional<Identity> own, String dialledHost) {
-    try {
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(
-          own.stream().map(SingleKeyManager::new).toArray(KeyManager[]::new),
-          new TrustManager[] {new VerifyingTrustManager(this, dialledHost)},
-          null);
-      return context;
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the JDK does not support TLS", e);
-    }
+    return new VerifyingTrustManager(this, dialledHost).context(own);
   }
 
   /** Verifies what a client has shown, its own certificate first. */

@@ -1,10 +1,21 @@
 package io.quorate.net.x509;
 
+import static java.util.Comparator.naturalOrder;
+import static java.util.function.BinaryOperator.minBy;
+
 import java.net.Socket;
+import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -14,16 +25,41 @@ import org.jspecify.annotations.Nullable;
 final class VerifyingTrustManager extends X509ExtendedTrustManager {
   private final Verifier verifier;
   private final String dialledHost;
+  private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
 
   VerifyingTrustManager(Verifier verifier, String dialledHost) {
     this.verifier = verifier;
     this.dialledHost = dialledHost;
   }
 
+  /** A JDK context that asks this manager, and shows {@code own} if that is present. */
+  SSLContext context(Optional<Identity> own) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          own.stream().map(SingleKeyManager::new).toArray(KeyManager[]::new),
+          new TrustManager[] {this},
+          null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JDK does not support TLS", e);
+    }
+  }
+
+  /** Until then, all clients that were admitted would be admitted again. */
+  Instant firstExpiry() {
+    return firstExpiry.get();
+  }
+
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
+    Instant now = Instant.now();
     verifier.verifyClient(List.of(chain));
+    Stream.concat(Stream.of(chain), verifier.cas().stream().flatMap(cas -> cas.all().stream()))
+        .map(certificate -> certificate.getNotAfter().toInstant())
+        .filter(expiry -> !expiry.isBefore(now))
+        .forEach(expiry -> firstExpiry.accumulateAndGet(expiry, minBy(naturalOrder())));
   }
 
   @Override

@@ -11,15 +11,18 @@ import io.quorate.client.wire.TlsFiles;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TestHandshake;
 import io.quorate.net.tls.TlsContext;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -46,6 +49,7 @@ class VerifierTest {
 
   @TempDir Path dir;
   private final TestCertificate root = ca();
+  private final AtomicInteger lookups = new AtomicInteger();
 
   private static Verifier trusting(List<TestCertificate> cas) throws Exception {
     TrustedCas trusted = TrustedCas.parse(TestChain.pem(cas));
@@ -210,6 +214,54 @@ class VerifierTest {
     admitted(client, protocol, member);
     trust("ca.pem", List.of(ca().sameAs(root).expired()));
     assertThatThrownBy(() -> admitted(client, protocol, member)).hasMessageContaining("expired");
+  }
+
+  /** Whether the next handshake of {@code client} needs no certificate from it. */
+  private boolean resumes(SSLContext client, String protocol, SSLContext server)
+      throws SSLException {
+    SSLEngine dialling = client.createSSLEngine(HERE, 1);
+    dialling.setUseClientMode(true);
+    dialling.setEnabledProtocols(new String[] {protocol});
+    SSLEngine accepting = server.createSSLEngine();
+    accepting.setUseClientMode(false);
+    accepting.setNeedClientAuth(true);
+    int before = lookups.get();
+    assertThat(TestHandshake.serverSession(dialling, accepting).getPeerCertificates()).isNotEmpty();
+    return lookups.get() == before;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+  void aSessionIsResumedUntilAFileChangesOrACertificateExpires(String protocol) throws Exception {
+    TlsContext.KeyFiles files = write("member", leaf().by(root));
+    Identity own = Identity.open(files.certificate(), files.key(), (_, _) -> {}).get();
+    AtomicInteger listVersion = new AtomicInteger();
+    Verifier.Revocations list =
+        new Verifier.Revocations() {
+          @Override
+          public boolean contains(BigInteger serial) {
+            lookups.incrementAndGet();
+            return false;
+          }
+
+          @Override
+          public Object content() {
+            return listVersion.get();
+          }
+        };
+    Verifier verifier = new Verifier(trusting(List.of(root)).cas(), list, List.of(), List.of());
+    TestCertificate shown = leaf().by(root);
+    SSLContext client = jdkClient(shown);
+    ServerContext server = new ServerContext();
+    Instant now = Instant.now();
+
+    assertThat(resumes(client, protocol, server.of(verifier, own, now))).isFalse();
+    assertThat(resumes(client, protocol, server.of(verifier, own, now))).isTrue();
+    listVersion.incrementAndGet();
+    assertThat(resumes(client, protocol, server.of(verifier, own, now))).isFalse();
+    assertThat(resumes(client, protocol, server.of(verifier, own, now))).isTrue();
+    Instant expired = shown.x509().getNotAfter().toInstant().plusSeconds(1);
+    assertThat(resumes(client, protocol, server.of(verifier, own, expired))).isFalse();
   }
 
   @Test
