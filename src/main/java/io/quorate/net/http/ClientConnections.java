@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +52,8 @@ public final class ClientConnections {
   }
 
   private final HeapAccount account;
+  // So many connections can fill their whole window with messages that must then wait.
+  private final Semaphore largeWindows;
   // Changed under its own lock.
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private volatile boolean isPaused;
@@ -67,6 +70,9 @@ public final class ClientConnections {
   /** Connections that are charged to {@code account}. */
   public ClientConnections(HeapAccount account) {
     this.account = account;
+    this.largeWindows =
+        new Semaphore(
+            (int) (account.incomingBytesMax() / Http2ServerHandler.CONNECTION_WINDOW_BYTES));
   }
 
   /**
@@ -82,7 +88,7 @@ public final class ClientConnections {
               hostOf(remote),
               first -> new Host(account.newHolder(), ConcurrentHashMap.newKeySet(1)));
       ConnectionMemory connection =
-          new ConnectionMemory(account, host.holder(), remote, shutDown, abort);
+          new ConnectionMemory(account, host.holder(), largeWindows, remote, shutDown, abort);
       host.connections().add(connection);
       return connection;
     }

@@ -4,6 +4,7 @@ import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -42,6 +43,7 @@ final class ConnectionMemory {
 
   private final HeapAccount account;
   private final HeapHolder holder;
+  private final Semaphore largeWindows;
   private final HeapClaim state;
   private final HeapClaim codec;
   private final String remote;
@@ -57,6 +59,7 @@ final class ConnectionMemory {
   // Used by the connection's thread.
   private long undecodedBytes;
   private int unsentParts;
+  private boolean hasLargeWindows;
 
   // Used by the sweep.
   private long movedBytesAtProgress;
@@ -67,10 +70,17 @@ final class ConnectionMemory {
 
   /**
    * @param host holds the idle connections of the client's host, however many it opens
+   * @param largeWindows has a permit for each connection that may have them
    */
   ConnectionMemory(
-      HeapAccount account, HeapHolder host, String remote, Runnable shutDown, Runnable abort) {
+      HeapAccount account,
+      HeapHolder host,
+      Semaphore largeWindows,
+      String remote,
+      Runnable shutDown,
+      Runnable abort) {
     this.account = account;
+    this.largeWindows = largeWindows;
     this.holder = account.newHolder();
     this.state = host.claim(HeapUse.CONNECTIONS);
     this.codec = holder.claim(HeapUse.BUFFERS);
@@ -95,6 +105,15 @@ final class ConnectionMemory {
   /** Like {@link #admit} for a connection whose refusal is counted already. Thread-safe. */
   boolean admitLater(int bytes) {
     return state.tryAdd(bytes);
+  }
+
+  /** Takes or returns the permit to receive large messages unasked; returns whether it is held. */
+  boolean holdLargeWindows(boolean isWanted) {
+    if (hasLargeWindows && !isWanted) {
+      largeWindows.release();
+    }
+    hasLargeWindows = isWanted && (hasLargeWindows || largeWindows.tryAcquire());
+    return hasLargeWindows;
   }
 
   /** The codec gets {@code bytes} more. */
@@ -233,6 +252,7 @@ final class ConnectionMemory {
   }
 
   void close() {
+    holdLargeWindows(false);
     state.close();
     codec.close();
   }

@@ -39,7 +39,9 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     /** Closes a connection that is neither read nor written, since its end would go unnoticed. */
     BLOCKED,
     /** Tries again to read what has waited for memory. */
-    RETRY
+    RETRY,
+    /** Takes back large windows that the client no longer uses. */
+    WINDOWS
   }
 
   /** Messages of other threads. */
@@ -244,6 +246,9 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
       } else if (memory.holdBuffers(channel.bufferBytes(), retained, channel.unsentBytes())) {
         readOn(connection == null || connection.isReading());
         limitBlocking(connection);
+        if (connection != null && connection.hasLargeWindows() && !isTimerActive(Timer.WINDOWS)) {
+          scheduleOnce(Timer.WINDOWS, Http2ServerHandler.WINDOW_CHANGED_FOR);
+        }
       } else {
         failStage(new StalledReaderException());
       }
@@ -299,6 +304,13 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
         return;
       }
       HttpConnection connection = channel.connection();
+      if (key == Timer.WINDOWS) {
+        if (connection != null) {
+          connection.fitWindows();
+        }
+        sendAndRead();
+        return;
+      }
       if (key == Timer.FIRST_REQUEST) {
         if (connection == null) {
           completeStage();

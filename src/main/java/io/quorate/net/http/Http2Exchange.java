@@ -98,7 +98,8 @@ final class Http2Exchange extends HttpExchange {
   }
 
   @Override
-  void expectLargeMessage() {
+  void expectLargeMessage(long bytes) {
+    connection.expectMessage(bytes);
     if (!isWidened) {
       isWidened = true;
       connection.widenWindow(stream);

@@ -67,11 +67,14 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
    */
   private static final int NARROW_WINDOW_BYTES = PartialMessage.BEGUN_BYTES + 1024;
 
-  /** How long windows stay narrow after the last wait. They cost a round trip for each message. */
-  private static final Duration NARROW_FOR = Duration.ofSeconds(10);
+  /** Replaces them after a message has needed more, so that the next takes one round trip. */
+  private static final int LARGE_MESSAGE_WINDOW_BYTES = 2 << 20;
+
+  /** How long windows stay narrow after the last wait, or large after the last large message. */
+  static final Duration WINDOW_CHANGED_FOR = Duration.ofSeconds(10);
 
   /** What all streams may have in flight. It refills at once, so that none can block another. */
-  private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
+  static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
   /**
    * How many bytes a stream sends in its turn if the client takes no more from the connection. In
@@ -100,8 +103,8 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   private ChannelHandlerContext ctx;
   private boolean lastGoAwaySent;
   private boolean isDisconnecting;
-  private boolean isNarrowed;
-  private long waitedNanos;
+  private int initialWindowBytes = Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+  private long windowNeededNanos;
 
   @SuppressWarnings("NullAway.Init") // handlerAdded sets the context
   private Http2ServerHandler(
@@ -230,6 +233,15 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     }
   }
 
+  /** A message of {@code bytes} was admitted. */
+  void expectMessage(long bytes) {
+    if (bytes > Http2CodecUtil.DEFAULT_WINDOW_SIZE
+        && initialWindowBytes != NARROW_WINDOW_BYTES
+        && context.memory().holdLargeWindows(true)) {
+      setInitialWindow(LARGE_MESSAGE_WINDOW_BYTES);
+    }
+  }
+
   void widenWindow(Http2Stream stream) {
     try {
       decoder()
@@ -240,16 +252,26 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     }
   }
 
-  private void fitInitialWindow() {
-    boolean waits = !context.waiting().isEmpty();
-    if (waits) {
-      waitedNanos = System.nanoTime();
+  @Override
+  public boolean hasLargeWindows() {
+    return initialWindowBytes == LARGE_MESSAGE_WINDOW_BYTES;
+  }
+
+  @Override
+  public void fitWindows() {
+    if (!context.waiting().isEmpty()) {
+      setInitialWindow(NARROW_WINDOW_BYTES);
+    } else if (initialWindowBytes != Http2CodecUtil.DEFAULT_WINDOW_SIZE
+        && System.nanoTime() - windowNeededNanos >= WINDOW_CHANGED_FOR.toNanos()) {
+      setInitialWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
     }
-    boolean narrow =
-        waits || (isNarrowed && System.nanoTime() - waitedNanos < NARROW_FOR.toNanos());
-    if (narrow != isNarrowed) {
-      isNarrowed = narrow;
-      int bytes = narrow ? NARROW_WINDOW_BYTES : Http2CodecUtil.DEFAULT_WINDOW_SIZE;
+  }
+
+  private void setInitialWindow(int bytes) {
+    windowNeededNanos = System.nanoTime();
+    if (bytes != initialWindowBytes) {
+      initialWindowBytes = bytes;
+      context.memory().holdLargeWindows(hasLargeWindows());
       var _ =
           encoder()
               .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());
@@ -449,7 +471,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
       }
       if (data.isReadable()) {
         exchange.onData(data);
-        fitInitialWindow();
+        fitWindows();
       }
       if (isLast) {
         exchange.onRequestEnd();

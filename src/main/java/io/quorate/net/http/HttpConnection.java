@@ -29,4 +29,12 @@ interface HttpConnection {
   default long retainedBytes() {
     return 0;
   }
+
+  /** Whether the client may send large messages without waiting for their admission. */
+  default boolean hasLargeWindows() {
+    return false;
+  }
+
+  /** Adapts the windows of flow control to what the latest messages have needed. */
+  default void fitWindows() {}
 }

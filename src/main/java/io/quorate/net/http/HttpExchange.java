@@ -225,7 +225,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   private boolean admit() {
     boolean admitted = partialMessage().admit();
     if (admitted) {
-      expectLargeMessage();
+      expectLargeMessage(partialMessage().expectedBytes());
     }
     return admitted;
   }
@@ -442,7 +442,7 @@ abstract class HttpExchange implements Responder, WaitingExchanges.Waiter {
   void taken(int bytes) {}
 
   /** There is room for a large message, so the client may send faster. */
-  void expectLargeMessage() {}
+  void expectLargeMessage(long bytes) {}
 
   /** Gives the exchange up. */
   abstract void reset();

@@ -76,6 +76,10 @@ public final class PartialMessage {
     size += to - from;
   }
 
+  long expectedBytes() {
+    return expectedBytes;
+  }
+
   /** Whether the rest must wait for {@link #admit}. */
   boolean needsAdmission() {
     return !isAdmitted && size >= BEGUN_BYTES && expectedBytes > SMALL_BYTES_MAX;

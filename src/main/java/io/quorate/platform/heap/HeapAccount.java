@@ -184,6 +184,11 @@ public final class HeapAccount implements MetricsSource {
         - Math.min(used.of(Kind.REPLICATED), clientBytes - UNREPLICATED_RESERVES * reserveBytes);
   }
 
+  /** What requests may take together while they are received, or wait for the log. */
+  public long incomingBytesMax() {
+    return incomingBytesMax(roomForCalls());
+  }
+
   private static long incomingBytesMax(long roomForCalls) {
     return Math.min(INCOMING_BYTES_MAX, roomForCalls / INCOMING_DIVISOR);
   }
@@ -223,7 +228,7 @@ public final class HeapAccount implements MetricsSource {
 
   /** What clients that neither send nor read may keep together during a shortage. */
   public long stalledBytesMax() {
-    return incomingBytesMax(roomForCalls()) / STALLED_DIVISOR;
+    return incomingBytesMax() / STALLED_DIVISOR;
   }
 
   /** By how much the long-lived uses exceed their part, since replicated ones have grown. */

@@ -162,6 +162,33 @@ class HeapPressureTest {
     }
   }
 
+  /** Begins a message of 1 MiB; returns once the server has read enough to admit it. */
+  private static RawHttp2 beginLargeMessage(RawHttp2 client) throws Exception {
+    byte[] begin = new byte[16_000];
+    begin[2] = 0x10;
+    client.next().headers(false, "/t.T/Keep").data(false, begin);
+    client.next().headers(false, "/t.T/Echo").data(true, RawHttp2.grpc(0));
+    assertThat(client.status()).isEqualTo("0");
+    return client;
+  }
+
+  @Test
+  void afterALargeMessageTheNextFitsIntoTheWindowOfAsManyConnectionsAsTheHeapAllows()
+      throws Exception {
+    int initialWindow = 4;
+    try (RawHttp2 second = new RawHttp2(server.port())) {
+      try (RawHttp2 first = new RawHttp2(server.port())) {
+        assertThat(beginLargeMessage(first).hasSetting(initialWindow)).isTrue();
+        assertThat(first.setting(initialWindow)).isEqualTo(2 * MIB);
+        for (long left = account.incomingBytesMax() / (8 * MIB); left > 1; left--) {
+          TestCall.unary(server.channel(), "t.T/Echo", new byte[MIB]).status();
+        }
+        assertThat(beginLargeMessage(second).hasSetting(initialWindow)).isFalse();
+      }
+      await().until(() -> beginLargeMessage(second).hasSetting(initialWindow));
+    }
+  }
+
   @Test
   void largeMetadataCounts() throws Exception {
     String large = "m".repeat(MIB);

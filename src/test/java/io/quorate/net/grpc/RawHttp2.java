@@ -187,6 +187,11 @@ public final class RawHttp2 implements AutoCloseable {
     return settings.get(id);
   }
 
+  /** Whether the server has sent its setting {@code id} in what was read so far. */
+  boolean hasSetting(int id) {
+    return settings.containsKey(id);
+  }
+
   /** Reads until the server has sent {@code count} pings, and answers them. */
   public void answerPings(int count) throws IOException, Http2Exception {
     while (pings < count) {
