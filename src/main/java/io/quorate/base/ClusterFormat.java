@@ -61,11 +61,11 @@ public enum ClusterFormat {
   /**
    * The format of a cluster that has reached this one; never an earlier one.
    *
-   * @param supported the latest format of each other member; empty for one that has not answered
+   * @param supported the latest format of each member; empty for one that has not answered
    */
   public ClusterFormat raisedBy(List<Optional<ClusterFormat>> supported) {
     ClusterFormat common =
-        supported.stream().map(known -> known.orElse(this)).min(naturalOrder()).orElse(LATEST);
+        supported.stream().map(known -> known.orElse(this)).min(naturalOrder()).orElse(this);
     return Collections.max(List.of(this, common));
   }
 }

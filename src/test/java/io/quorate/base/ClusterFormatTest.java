@@ -25,7 +25,7 @@ class ClusterFormatTest {
   @Test
   void risesToWhatAllMembersSupportAndNeverFalls() {
     assertThat(USERS.raisedBy(List.of(Optional.of(PIECES), Optional.of(TIMES)))).isEqualTo(TIMES);
-    assertThat(USERS.raisedBy(List.of())).isEqualTo(ClusterFormat.LATEST);
+    assertThat(USERS.raisedBy(List.of())).as("before the members are known").isEqualTo(USERS);
     assertThat(USERS.raisedBy(List.of(Optional.of(PIECES), Optional.empty()))).isEqualTo(USERS);
     assertThat(TIMES.raisedBy(List.of(Optional.of(INITIAL), Optional.empty()))).isEqualTo(TIMES);
   }

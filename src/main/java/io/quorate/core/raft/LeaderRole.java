@@ -2,7 +2,6 @@ package io.quorate.core.raft;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
-import io.quorate.base.Membership;
 import io.quorate.core.raft.progress.Inflights;
 import io.quorate.core.raft.progress.Progress;
 import java.util.ArrayDeque;
@@ -189,10 +188,7 @@ final class LeaderRole extends RaftRole {
   }
 
   private void leaveJointIfDue() {
-    Membership membership = core.membership();
-    if (membership.isJoint()
-        && membership.autoLeave()
-        && !core.log().hasUnappliedConfChange(core.log().last())) {
+    if (core.membership().isJoint() && !core.log().hasUnappliedConfChange(core.log().last())) {
       append(LogEntry.Kind.CONF_CHANGE, List.of(ConfChange.LEAVE_JOINT.encode()));
     }
   }

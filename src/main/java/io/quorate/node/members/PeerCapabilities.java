@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 /**
  * The latest format that each other member supports, and the heap that it has, so that this one
  * proposes no entry at which another would stop. A member is asked once for each connection, since
- * it may have started with another release or heap. One that is down counts with its last answer.
- * Any thread.
+ * it may have started with another release or heap. One that is down counts with its last heap. Any
+ * thread.
  *
  * <p>An answer also has the member's clock, from which the time of the cluster follows. A member is
  * asked again while its clock differs from this one's, since either may have been set.
@@ -107,11 +107,6 @@ public final class PeerCapabilities {
     format = store.apply(format);
   }
 
-  /** The format that the cluster has reached. It never falls, whichever members are missing. */
-  public ClusterFormat format() {
-    return format;
-  }
-
   /**
    * The smallest maximum heap of all members, with learners and this one. A member that has had no
    * chance to answer does not count, since a guess would limit the cluster until it starts.
@@ -191,13 +186,25 @@ public final class PeerCapabilities {
     answers.keySet().retainAll(others);
     others.forEach(this::ask);
     ClusterFormat reached =
-        format.raisedBy(
-            others.stream()
-                .map(id -> Optional.ofNullable(answers.get(id)).map(Report::format))
-                .toList());
+        format.raisedBy(state.members().stream().map(member -> supportedBy(member.id())).toList());
     if (reached != format) {
       threads.readerPool().execute(() -> format = store.apply(reached));
     }
+  }
+
+  /** Empty without an answer on the present connection: the member may have been rolled back. */
+  private Optional<ClusterFormat> supportedBy(long member) {
+    if (member == state.memberId()) {
+      return Optional.of(ClusterFormat.LATEST);
+    }
+    long now = threads.clock().nanoTime();
+    return Optional.ofNullable(answers.get(member))
+        .filter(known -> cluster.isReachable(member) && isOfConnection(known, member, now))
+        .map(Report::format);
+  }
+
+  private boolean isOfConnection(Report known, long member, long nowNanos) {
+    return cluster.connectedFor(member).toNanos() >= nowNanos - known.askedNanos();
   }
 
   private void ask(long member) {
@@ -241,7 +248,6 @@ public final class PeerCapabilities {
             || age > DRIFT_CHECK_EVERY.toNanos()
             || (Math.abs(offset.getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX
                 && age > CLOCK_AGE_MAX.toNanos());
-    boolean isOfConnection = cluster.connectedFor(member).toNanos() >= age;
-    return isOfConnection && !(isClockDue && known.format().isSupported());
+    return isOfConnection(known, member, nowNanos) && !(isClockDue && known.format().isSupported());
   }
 }

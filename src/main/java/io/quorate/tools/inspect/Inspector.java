@@ -366,7 +366,7 @@ public final class Inspector {
         RevisionAtRequest.newBuilder().setUnixSeconds(unixSeconds).setWithUndo(withUndo).build(),
         request -> {
           throw new BadPointException(
-              "revisions have no time: the member is etcd; give a" + " revision instead");
+              "revisions have no time: the member is etcd; give a revision instead");
         });
   }
 
