@@ -30,6 +30,11 @@ record ChangeFanout(
     implements ChangeListener {
 
   @Override
+  public boolean wantsPrevious() {
+    return watches.wantsPrevious();
+  }
+
+  @Override
   public void applied(List<StateMachine.Applied> results) {
     List<WrittenRevision> revisions = new ArrayList<>(results.size());
     for (StateMachine.Applied result : results) {

@@ -26,6 +26,7 @@ import io.quorate.node.integrity.HistoryCheck;
 import io.quorate.node.integrity.OpenedStore;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.lease.LeaseActor;
+import io.quorate.node.lease.LeaseKeys;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.members.MemberGoneException;
 import io.quorate.node.members.NodeCluster;
@@ -77,6 +78,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +104,7 @@ final class NodeAssembly {
   final MemberThreads threads;
   final StoreReader reader;
   final KeyReads keyReads;
+  private final AtomicBoolean watchesWantPrevious = new AtomicBoolean();
   final CompactionHold holds;
   final RaftRequests.InFlight inFlight;
   final NodeMetrics metrics;
@@ -194,7 +197,15 @@ final class NodeAssembly {
             history,
             diskSpace,
             actors.leases());
-    leasePort = new NodeLeasePort(state, requests, cluster, handler, actors.apply(), heap, metrics);
+    leasePort =
+        new NodeLeasePort(
+            state,
+            requests,
+            cluster,
+            handler,
+            new LeaseKeys(reader, keyReads, threads.readerPool(), heap),
+            heap,
+            metrics);
   }
 
   /** Bootstraps an empty store, and reads from the store what must be known before the replay. */
@@ -353,7 +364,8 @@ final class NodeAssembly {
             meta.revision(),
             meta.compacted(),
             clock::nanoTime,
-            host::random),
+            host::random,
+            watchesWantPrevious),
         new StoreHistoryReader(reader, holds, threads.readerPool()));
   }
 
@@ -397,7 +409,11 @@ final class NodeAssembly {
     ChangeFanout changes =
         new ChangeFanout(
             new WatchFeed(
-                actors.watches(), holds, claim(HeapUse.EVENTS), limits.watchBacklogBytes()),
+                actors.watches(),
+                holds,
+                claim(HeapUse.EVENTS),
+                limits.watchBacklogBytes(),
+                watchesWantPrevious::get),
             actors.leases(),
             new AuthChangeListener(state, listeners.logins()),
             hashes,

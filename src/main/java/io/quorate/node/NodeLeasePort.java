@@ -3,14 +3,11 @@ package io.quorate.node;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
-import io.quorate.base.Heap;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.net.peer.LinkLimits;
-import io.quorate.node.apply.ApplyActor;
 import io.quorate.node.config.MemoryLimits;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
@@ -21,24 +18,15 @@ import io.quorate.node.raft.RaftRequests;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link LeasePort} of a {@link Node}. */
 final class NodeLeasePort implements LeasePort {
-  /** The heap that a listed key takes beyond its bytes, rounded up. */
-  private static final int KEY_OVERHEAD_BYTES = 48;
-
-  /** A listed key is copied into the message, and that into the response. */
-  private static final int KEY_COPIES = 3;
-
   /** Leaves room on the link to the leader for the member's own requests. */
   private static final int FORWARDED_MAX = LinkLimits.REQUESTS_MAX * 7 / 8;
 
@@ -46,8 +34,7 @@ final class NodeLeasePort implements LeasePort {
   private final RaftRequests requests;
   private final NodeCluster cluster;
   private final NodeRequestHandler self;
-  private final ActorRef<ApplyActor.Command> apply;
-  private final HeapAccount heap;
+  private final Keys keys;
   private final NodeMetrics metrics;
   private final HeapClaim leases;
   private final Semaphore forwarded = new Semaphore(FORWARDED_MAX);
@@ -58,15 +45,14 @@ final class NodeLeasePort implements LeasePort {
       RaftRequests requests,
       NodeCluster cluster,
       NodeRequestHandler self,
-      ActorRef<ApplyActor.Command> apply,
+      Keys keys,
       HeapAccount heap,
       NodeMetrics metrics) {
     this.state = state;
     this.requests = requests;
     this.cluster = cluster;
     this.self = self;
-    this.apply = apply;
-    this.heap = heap;
+    this.keys = keys;
     this.metrics = metrics;
     this.leases = heap.newHolder().claim(HeapUse.LEASES);
   }
@@ -165,32 +151,7 @@ final class NodeLeasePort implements LeasePort {
   }
 
   @Override
-  public CompletionStage<List<Bytes>> keys(long id) {
-    HeapClaim claim = heap.newHolder().claim(HeapUse.RESPONSES);
-    List<Bytes> keys = new ArrayList<>();
-    Consumer<Bytes> collect =
-        key -> {
-          long bytes = KEY_COPIES * (KEY_OVERHEAD_BYTES + Heap.sizeOf(key));
-          if (claim.bytes() + bytes > claim.bytesMax()) {
-            throw EtcdException.responseTooLarge(claim.bytesMax() / KEY_COPIES, "omit the keys");
-          }
-          claim.reserve(bytes);
-          keys.add(key);
-        };
-    return visitKeys(id, true, collect)
-        .thenApply(done -> keys.stream().sorted().toList())
-        .whenComplete((sorted, failure) -> claim.close());
-  }
-
-  @Override
-  public CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
-    // Renewals must not wait for a large entry, which may take longer than their leases last.
-    return visitKeys(id, false, check);
-  }
-
-  private CompletionStage<Void> visitKeys(long id, boolean exact, Consumer<Bytes> visitor) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    apply.tell(new ApplyActor.VisitLeaseKeys(id, exact, visitor, done));
-    return done;
+  public Keys keys() {
+    return keys;
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +195,16 @@ public interface DiskView extends AutoCloseable {
     /** The row under the cursor; without its value when {@code withValue} is false. */
     RevisionRow row(boolean withValue);
 
+    /** The row under the cursor, with its value. */
+    default RevisionRow row() {
+      return row(true);
+    }
+
+    /** The row under the cursor; it may lack its value unless its key passes {@code withValue}. */
+    default RevisionRow row(Predicate<Bytes> withValue) {
+      return row();
+    }
+
     /** Moves like {@link #next}, for a scan that reads no values; null at the end. */
     default @Nullable RowHead nextHead() {
       return next() ? RowHead.of(row()) : null;
@@ -207,11 +218,6 @@ public interface DiskView extends AutoCloseable {
     /** At least the size of what {@link MvccKeyValue#writeTo} writes for this row, in bytes. */
     default int encodedBytesMax() {
       return row().kv().encodeInPieces().stream().mapToInt(Bytes::size).sum();
-    }
-
-    /** The row under the cursor, with its value. */
-    default RevisionRow row() {
-      return row(true);
     }
 
     @Override

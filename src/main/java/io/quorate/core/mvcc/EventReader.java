@@ -14,7 +14,13 @@ import org.jspecify.annotations.Nullable;
 public final class EventReader {
   private static final int KEYS_BYTES_MAX = 1 << 20;
 
+  /** The row of another key is verified but not copied, and counts with this part of its size. */
+  private static final int PASSED_DIVISOR = 16;
+
   private EventReader() {}
+
+  /** The keys whose events are read, and those of them whose previous pairs are. */
+  public record Wanted(Predicate<Bytes> events, Predicate<Bytes> previous) {}
 
   /**
    * The events from a revision on, in order; never a part of a revision.
@@ -38,8 +44,6 @@ public final class EventReader {
    * not be below {@code compacted}, from which the view has all rows. Ends early, after a whole
    * revision, once it has {@code bytesMax} bytes, and before a revision of more than {@code
    * revisionBytesMax}.
-   *
-   * @param withPrevious tells for which keys to read previous pairs
    */
   public static Slice read(
       StoreView view,
@@ -48,10 +52,10 @@ public final class EventReader {
       long to,
       long bytesMax,
       long revisionBytesMax,
-      Predicate<Bytes> withPrevious) {
+      Wanted wanted) {
     SliceCollector slice =
-        new SliceCollector(view, compacted, to, bytesMax, revisionBytesMax, withPrevious);
-    view.forEachRow(Revision.firstOf(from), true, slice);
+        new SliceCollector(view, compacted, to, bytesMax, revisionBytesMax, wanted);
+    view.forEachRow(Revision.firstOf(from), slice::readNext, slice);
     return new Slice(slice.events, slice.next);
   }
 
@@ -140,7 +144,7 @@ public final class EventReader {
     private final long to;
     private final long bytesMax;
     private final long revisionBytesMax;
-    private final Predicate<Bytes> withPrevious;
+    private final Wanted wanted;
     private final List<Event> events = new ArrayList<>();
     private long next;
     private long bytes;
@@ -148,6 +152,7 @@ public final class EventReader {
     private long main;
     private int eventsBefore;
     private long bytesBefore;
+    private long storedBytes;
 
     SliceCollector(
         StoreView view,
@@ -155,14 +160,20 @@ public final class EventReader {
         long to,
         long bytesMax,
         long revisionBytesMax,
-        Predicate<Bytes> withPrevious) {
+        Wanted wanted) {
       this.view = view;
-      this.withPrevious = withPrevious;
+      this.wanted = wanted;
       this.compacted = compacted;
       this.to = to;
       this.bytesMax = bytesMax;
       this.revisionBytesMax = revisionBytesMax;
       this.next = to + 1;
+    }
+
+    @Nullable RevisionRow readNext(DiskView.RevisionCursor rows) {
+      boolean found = rows.next();
+      storedBytes = found ? rows.encodedBytesMax() : 0;
+      return found ? rows.row(wanted.events()) : null;
     }
 
     /** Adds a row; false when it lies beyond the slice. */
@@ -172,7 +183,7 @@ public final class EventReader {
         return false;
       }
       if (row.main() != main) {
-        if (bytes >= bytesMax && !events.isEmpty()) {
+        if (bytes >= bytesMax && bytes > 0) {
           next = row.main();
           return false;
         }
@@ -181,15 +192,16 @@ public final class EventReader {
         bytesBefore = bytes;
       }
       // As in etcd, a compacted revision gives no previous pair.
-      boolean hasPrevious = main > compacted && withPrevious.test(row.key());
+      boolean hasPrevious = main > compacted && wanted.previous().test(row.key());
       Event event = new Event(row.kv(), hasPrevious ? previous(view, row) : null);
-      bytes += event.heapBytes();
+      boolean isWanted = wanted.events().test(row.key());
+      bytes += event.heapBytes() + (isWanted ? 0 : storedBytes / PASSED_DIVISOR);
       if (bytes - bytesBefore > revisionBytesMax) {
         events.subList(eventsBefore, events.size()).clear();
         next = main;
         return false;
       }
-      return events.add(event);
+      return !isWanted || events.add(event);
     }
   }
 }

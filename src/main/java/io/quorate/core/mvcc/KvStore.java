@@ -3,8 +3,6 @@ package io.quorate.core.mvcc;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.EtcdError;
-import java.util.Collections;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +29,7 @@ public final class KvStore {
   private Memtable activeMemtable = new Memtable();
   private @Nullable Memtable immutable;
   private @Nullable DiskView disk;
+  private boolean readsPrevious = true;
 
   /**
    * A store that continues from a checkpoint.
@@ -49,6 +48,15 @@ public final class KvStore {
   public void beginBatch(DiskView view) {
     Check.that(disk == null, "a batch is already open");
     disk = view;
+  }
+
+  /** Sets whether the events of transactions that begin from now on have their previous pairs. */
+  public void readPrevious(boolean isWanted) {
+    readsPrevious = isWanted;
+  }
+
+  boolean readsPrevious() {
+    return readsPrevious;
   }
 
   /** Ends the batch; the caller may close its view then. */
@@ -165,26 +173,6 @@ public final class KvStore {
   /** Sets a row of a system table, or removes it when {@code value} is null. */
   public void putTable(SystemTable table, Bytes key, @Nullable Bytes value) {
     activeMemtable.putTable(table, key, value);
-  }
-
-  /**
-   * Passes the rows of a system table whose keys begin with {@code prefix} and are not below {@code
-   * from} to {@code visitor}, in key order, until it returns false. Changes in memory are included;
-   * the visitor must make none.
-   */
-  public void forEachTableRow(
-      SystemTable table, Bytes prefix, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
-    BiPredicate<Bytes, @Nullable Bytes> live =
-        (key, value) -> key.startsWith(prefix) && (value == null || visitor.test(key, value));
-    TableOverlay upper = new TableOverlay(activeMemtable.changes(table).tailMap(from), live);
-    Memtable below = immutable;
-    TableOverlay lower =
-        new TableOverlay(
-            below == null ? Collections.emptySortedMap() : below.changes(table).tailMap(from),
-            upper);
-    openDisk().scanFrom(table, from, lower);
-    lower.finish();
-    upper.finish();
   }
 
   /**

@@ -2,10 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
-import java.util.Collections;
-import java.util.EnumMap;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,22 +11,17 @@ import org.jspecify.annotations.Nullable;
  * its own thread.
  */
 public final class Memtable {
-  private final RowMap keys = new RowMap();
+  private final RowMap<RevisionRow> keys = new RowMap<>();
   private final RowsByRevision byRevision = new RowsByRevision();
-  private final EnumMap<SystemTable, TreeMap<Bytes, @Nullable Bytes>> tables =
-      new EnumMap<>(SystemTable.class);
+  private final RowMap<TableChange> tables = new RowMap<>();
   private RevisionTimes.@Nullable Row newestTime;
   private long heapBytes;
   private long countedBytes;
 
-  Memtable() {
-    for (SystemTable table : SystemTable.values()) {
-      tables.put(table, new TreeMap<>());
-    }
-  }
+  Memtable() {}
 
   void put(RevisionRow row) {
-    keys.put(row);
+    keys.put(row.key(), row);
     byRevision.append(row);
     countedBytes += row.countedBytes();
     heapBytes +=
@@ -37,7 +29,7 @@ public final class Memtable {
   }
 
   void putTable(SystemTable table, Bytes key, @Nullable Bytes value) {
-    changesOf(table).put(key, value);
+    tables.put(TableChange.position(table, key), new TableChange(table, key, value));
     heapBytes +=
         RevisionRow.HEAP_OVERHEAD_BYTES + key.size() + (value == null ? 0 : Heap.sizeOf(value));
   }
@@ -50,10 +42,10 @@ public final class Memtable {
 
   /** What readers see of this memtable. */
   MemtableView.Layer layer() {
-    return new MemtableView.Layer(keys.root(), byRevision.snapshot(), newestTime);
+    return new MemtableView.Layer(keys.root(), byRevision.snapshot(), tables.root(), newestTime);
   }
 
-  RowMap keys() {
+  RowMap<RevisionRow> keys() {
     return keys;
   }
 
@@ -73,28 +65,20 @@ public final class Memtable {
   }
 
   /** Passes the newest row of each key to {@code sink}, in key order. */
-  public void forEachKey(java.util.function.Consumer<RevisionRow> sink) {
-    RowMap.Cursor cursor = new RowMap.Cursor(keys.root(), Bytes.EMPTY);
-    for (RevisionRow row = cursor.row(); row != null; row = cursor.row()) {
-      sink.accept(row);
-      cursor.advance();
-    }
+  public void forEachKey(Consumer<RevisionRow> sink) {
+    keys.forEach(sink);
   }
 
   /** Passes all rows to {@code sink}, in revision order. */
-  public void forEachRevision(java.util.function.Consumer<RevisionRow> sink) {
+  public void forEachRevision(Consumer<RevisionRow> sink) {
     RowsByRevision.Snapshot rows = byRevision.snapshot();
     for (int i = 0; i < rows.size(); i++) {
       sink.accept(rows.get(i));
     }
   }
 
-  /** The changes of a system table: the new value of each key, null where the row was removed. */
-  public SortedMap<Bytes, @Nullable Bytes> changes(SystemTable table) {
-    return Collections.unmodifiableSortedMap(changesOf(table));
-  }
-
-  private SortedMap<Bytes, @Nullable Bytes> changesOf(SystemTable table) {
-    return java.util.Objects.requireNonNull(tables.get(table));
+  /** Passes the last change of each row of the system tables to {@code sink}, in their order. */
+  public void forEachChange(Consumer<TableChange> sink) {
+    tables.forEach(sink);
   }
 }

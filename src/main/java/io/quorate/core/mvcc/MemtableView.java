@@ -1,6 +1,7 @@
 package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,10 +17,11 @@ import org.jspecify.annotations.Nullable;
 public final class MemtableView {
   /** A snapshot of one memtable. */
   record Layer(
-      RowMap.@Nullable Node keys,
+      RowMap.@Nullable Node<RevisionRow> keys,
       RowsByRevision.Snapshot byRevision,
+      RowMap.@Nullable Node<TableChange> tables,
       RevisionTimes.@Nullable Row newestTime) {
-    static final Layer EMPTY = new Layer(null, RowsByRevision.Snapshot.EMPTY, null);
+    static final Layer EMPTY = new Layer(null, RowsByRevision.Snapshot.EMPTY, null, null);
 
     RevisionTimes.@Nullable Row timeOf(long revision) {
       RevisionTimes.Row row = newestTime;
@@ -86,19 +88,29 @@ public final class MemtableView {
     return row != null ? row : immutable.timeOf(revision);
   }
 
-  RowMap.Cursor active(KeyRange range, boolean descending) {
+  RowMap.Cursor<RevisionRow> active(KeyRange range, boolean descending) {
     return cursor(active.keys, range, descending);
   }
 
-  RowMap.Cursor immutable(KeyRange range, boolean descending) {
+  RowMap.Cursor<RevisionRow> immutable(KeyRange range, boolean descending) {
     return cursor(immutable.keys, range, descending);
   }
 
-  private static RowMap.Cursor cursor(
-      RowMap.@Nullable Node rows, KeyRange range, boolean descending) {
+  private static RowMap.Cursor<RevisionRow> cursor(
+      RowMap.@Nullable Node<RevisionRow> rows, KeyRange range, boolean descending) {
     return descending
         ? RowMap.Cursor.below(rows, range.to())
-        : new RowMap.Cursor(rows, range.from());
+        : new RowMap.Cursor<>(rows, range.from());
+  }
+
+  /** {@link DiskView#scanFrom} with the changes in memory; a removed row has no value. */
+  void scanFrom(
+      DiskView disk, SystemTable table, Bytes from, BiPredicate<Bytes, @Nullable Bytes> visitor) {
+    TableOverlay upper = new TableOverlay(active.tables, table, from, visitor);
+    TableOverlay lower = new TableOverlay(immutable.tables, table, from, upper);
+    disk.scanFrom(table, from, lower);
+    lower.finish();
+    upper.finish();
   }
 
   RowsByRevision.Snapshot activeByRevision() {

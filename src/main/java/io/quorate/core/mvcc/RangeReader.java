@@ -166,7 +166,7 @@ public final class RangeReader {
       boolean countsRest,
       Visitor visitor) {
     try (StoreView.Scan scan =
-        view.scan(range.keys(), at, needsValues(range), range.scansBackwards())) {
+        view.scan(range.keys(), at, needsValues(range), range.bounds(), range.scansBackwards())) {
       long visited = 0;
       long unvisited = 0;
       while (true) {
@@ -222,7 +222,7 @@ public final class RangeReader {
     long readMax = range.endsAtLimit() ? range.limit() : Long.MAX_VALUE;
     TopRows best = new TopRows(range, meter);
     long count = 0;
-    try (StoreView.Scan scan = view.scan(range.keys(), at, withValues)) {
+    try (StoreView.Scan scan = view.scan(range.keys(), at, withValues, range.bounds(), false)) {
       // One pair above the limit is read: it takes part in a sort that comes after the cut.
       while (count <= readMax && scan.next()) {
         count++;

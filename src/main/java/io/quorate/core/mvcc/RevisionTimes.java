@@ -141,12 +141,16 @@ public final class RevisionTimes {
 
   private static void removeCompacted(KvStore store) {
     List<Bytes> keys = new ArrayList<>();
-    store.forEachTableRow(
-        SystemTable.TIME,
-        Bytes.EMPTY,
-        Bytes.EMPTY,
-        (key, value) ->
-            key.longAt(0) < store.compacted() && keys.size() < REMOVED_ROWS_MAX && keys.add(key));
+    store
+        .view()
+        .forEachTableRow(
+            SystemTable.TIME,
+            Bytes.EMPTY,
+            Bytes.EMPTY,
+            (key, value) ->
+                key.longAt(0) < store.compacted()
+                    && keys.size() < REMOVED_ROWS_MAX
+                    && keys.add(key));
     keys.forEach(key -> store.putTable(SystemTable.TIME, key, null));
   }
 

@@ -2,6 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,23 +13,23 @@ import org.jspecify.annotations.Nullable;
  * (the "transient" of persistent collections): a batch of writes copies each path once, not once
  * per write. Keys are never removed: a deletion adds a tombstone.
  */
-final class RowMap {
+final class RowMap<R> {
   /** One version of the map; null is the empty one. */
-  static final class Node {
+  static final class Node<R> {
     private final long owner;
     // The key of the row. Reaching it through the row would cost three more cache misses.
     private final byte[] key;
-    private RevisionRow row;
-    private @Nullable Node left;
-    private @Nullable Node right;
+    private R row;
+    private @Nullable Node<R> left;
+    private @Nullable Node<R> right;
     private int height;
 
     private Node(
         long owner,
         byte[] key,
-        RevisionRow row,
-        @Nullable Node left,
-        @Nullable Node right,
+        R row,
+        @Nullable Node<R> left,
+        @Nullable Node<R> right,
         int height) {
       this.owner = owner;
       this.key = key;
@@ -39,12 +40,12 @@ final class RowMap {
     }
   }
 
-  private @Nullable Node root;
+  private @Nullable Node<R> root;
   private long owner = 1;
   private int size;
 
   /** The current version; later writes do not change it. */
-  @Nullable Node root() {
+  @Nullable Node<R> root() {
     owner++;
     return root;
   }
@@ -54,19 +55,19 @@ final class RowMap {
     return size;
   }
 
-  /** Makes {@code row} the newest of its key. */
-  void put(RevisionRow row) {
-    root = put(root, row);
+  /** Makes {@code row} the newest of {@code key}. */
+  void put(Bytes key, R row) {
+    root = put(root, key, row);
   }
 
   /** The newest row of {@code key} as the writer sees it. */
-  @Nullable RevisionRow get(Bytes key) {
+  @Nullable R get(Bytes key) {
     return get(root, key);
   }
 
   /** The newest row of {@code key} in {@code version}. */
-  static @Nullable RevisionRow get(@Nullable Node version, Bytes key) {
-    Node node = version;
+  static <R> @Nullable R get(@Nullable Node<R> version, Bytes key) {
+    Node<R> node = version;
     while (node != null) {
       int order = compare(key, node);
       if (order == 0) {
@@ -77,39 +78,48 @@ final class RowMap {
     return null;
   }
 
-  private Node put(@Nullable Node node, RevisionRow row) {
+  /** Passes the rows to {@code sink}, in key order. */
+  void forEach(Consumer<R> sink) {
+    Cursor<R> cursor = new Cursor<>(root(), Bytes.EMPTY);
+    for (R row = cursor.row(); row != null; row = cursor.row()) {
+      sink.accept(row);
+      cursor.advance();
+    }
+  }
+
+  private Node<R> put(@Nullable Node<R> node, Bytes key, R row) {
     if (node == null) {
       size++;
-      return new Node(owner, row.key().unsafeArray(), row, null, null, 1);
+      return new Node<>(owner, key.unsafeArray(), row, null, null, 1);
     }
-    Node own = editable(node);
-    int order = compare(row.key(), own);
+    Node<R> own = editable(node);
+    int order = compare(key, own);
     if (order == 0) {
       own.row = row;
       return own;
     }
     if (order < 0) {
-      own.left = put(own.left, row);
+      own.left = put(own.left, key, row);
     } else {
-      own.right = put(own.right, row);
+      own.right = put(own.right, key, row);
     }
     return balance(own);
   }
 
-  private static int compare(Bytes key, Node node) {
+  private static int compare(Bytes key, Node<?> node) {
     return Arrays.compareUnsigned(key.unsafeArray(), node.key);
   }
 
-  private Node editable(Node node) {
+  private Node<R> editable(Node<R> node) {
     return node.owner == owner
         ? node
-        : new Node(owner, node.key, node.row, node.left, node.right, node.height);
+        : new Node<>(owner, node.key, node.row, node.left, node.right, node.height);
   }
 
-  private Node balance(Node node) {
+  private Node<R> balance(Node<R> node) {
     int lean = height(node.left) - height(node.right);
     if (lean > 1 && node.left != null) {
-      Node left = editable(node.left);
+      Node<R> left = editable(node.left);
       if (height(left.left) < height(left.right)) {
         left = rotateLeft(left);
       }
@@ -117,7 +127,7 @@ final class RowMap {
       return rotateRight(node);
     }
     if (lean < -1 && node.right != null) {
-      Node right = editable(node.right);
+      Node<R> right = editable(node.right);
       if (height(right.right) < height(right.left)) {
         right = rotateRight(right);
       }
@@ -128,8 +138,8 @@ final class RowMap {
     return node;
   }
 
-  private Node rotateRight(Node node) {
-    Node up = editable(java.util.Objects.requireNonNull(node.left));
+  private Node<R> rotateRight(Node<R> node) {
+    Node<R> up = editable(java.util.Objects.requireNonNull(node.left));
     node.left = up.right;
     node.height = 1 + Math.max(height(node.left), height(node.right));
     up.right = node;
@@ -137,8 +147,8 @@ final class RowMap {
     return up;
   }
 
-  private Node rotateLeft(Node node) {
-    Node up = editable(java.util.Objects.requireNonNull(node.right));
+  private Node<R> rotateLeft(Node<R> node) {
+    Node<R> up = editable(java.util.Objects.requireNonNull(node.right));
     node.right = up.left;
     node.height = 1 + Math.max(height(node.left), height(node.right));
     up.left = node;
@@ -146,27 +156,29 @@ final class RowMap {
     return up;
   }
 
-  private static int height(@Nullable Node node) {
+  private static int height(@Nullable Node<?> node) {
     return node == null ? 0 : node.height;
   }
 
   /** Iterates over one version in ascending or descending key order. */
-  static final class Cursor {
+  static final class Cursor<R> {
     private static final int DEPTH_MAX = 48; // 1.44 log2(n): more rows than a heap can hold
 
-    private final Node[] path = new Node[DEPTH_MAX];
+    @SuppressWarnings("unchecked") // An array cannot have a type argument.
+    private final Node<R>[] path = (Node<R>[]) new Node<?>[DEPTH_MAX];
+
     private final boolean descending;
     private int depth;
-    private @Nullable RevisionRow row;
+    private @Nullable R row;
 
     /** Ascends from the key {@code from} on. */
-    Cursor(@Nullable Node version, Bytes from) {
+    Cursor(@Nullable Node<R> version, Bytes from) {
       this(version, from, false);
     }
 
-    private Cursor(@Nullable Node version, @Nullable Bytes bound, boolean descending) {
+    private Cursor(@Nullable Node<R> version, @Nullable Bytes bound, boolean descending) {
       this.descending = descending;
-      Node node = version;
+      Node<R> node = version;
       while (node != null) {
         if (bound == null || (compare(bound, node) <= 0) != descending) {
           path[depth++] = node;
@@ -179,12 +191,12 @@ final class RowMap {
     }
 
     /** Descends from the last key below {@code to} on; from the very last one if that is null. */
-    static Cursor below(@Nullable Node version, @Nullable Bytes to) {
-      return new Cursor(version, to, true);
+    static <R> Cursor<R> below(@Nullable Node<R> version, @Nullable Bytes to) {
+      return new Cursor<>(version, to, true);
     }
 
     /** The row under the cursor, null at the end. */
-    @Nullable RevisionRow row() {
+    @Nullable R row() {
       return row;
     }
 
@@ -194,20 +206,20 @@ final class RowMap {
         row = null;
         return;
       }
-      Node top = path[--depth];
+      Node<R> top = path[--depth];
       row = top.row;
-      Node node = later(top);
+      Node<R> node = later(top);
       while (node != null) {
         path[depth++] = node;
         node = earlier(node);
       }
     }
 
-    private @Nullable Node earlier(Node node) {
+    private @Nullable Node<R> earlier(Node<R> node) {
       return descending ? node.right : node.left;
     }
 
-    private @Nullable Node later(Node node) {
+    private @Nullable Node<R> later(Node<R> node) {
       return descending ? node.left : node.right;
     }
   }

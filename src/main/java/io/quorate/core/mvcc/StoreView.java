@@ -5,6 +5,7 @@ import io.quorate.base.Heap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ public final class StoreView {
   }
 
   /** {@link #get}, but the row may lack its value. */
-  @Nullable RevisionRow getWithoutValue(Bytes key, long revision) {
+  public @Nullable RevisionRow getWithoutValue(Bytes key, long revision) {
     RevisionRow inMemory = memtables.newest(key);
     RevisionRow row = inMemory != null ? inMemory : disk.newest(key, false);
     return row == null ? null : live(newestUpTo(row, revision));
@@ -147,12 +148,17 @@ public final class StoreView {
 
   /** Opens a scan of the live keys of {@code range} at {@code revision}, in key order. */
   Scan scan(KeyRange range, long revision, boolean withValues) {
-    return scan(range, revision, withValues, false);
+    return scan(range, revision, withValues, KvOp.RevisionBounds.NONE, false);
   }
 
-  /** {@link #scan(KeyRange, long, boolean)} in either direction. */
-  Scan scan(KeyRange range, long revision, boolean withValues, boolean descending) {
-    return new Scan(range, revision, withValues, descending);
+  /** The same in either direction; a row outside {@code bounds} may lack its value. */
+  Scan scan(
+      KeyRange range,
+      long revision,
+      boolean withValues,
+      KvOp.RevisionBounds bounds,
+      boolean descending) {
+    return new Scan(range, revision, withValues, bounds, descending);
   }
 
   /** The pair of {@code row}, which was read from this view without its value. */
@@ -181,7 +187,8 @@ public final class StoreView {
     forEachRow(from, rows -> rows.next() ? rows.row(withValues) : null, visitor);
   }
 
-  private void forEachRow(
+  /** The same with a {@code nextRow} that moves the cursor of the disk, and reads its row. */
+  void forEachRow(
       Revision from,
       Function<DiskView.RevisionCursor, @Nullable RevisionRow> nextRow,
       Predicate<RevisionRow> visitor) {
@@ -209,6 +216,20 @@ public final class StoreView {
     }
   }
 
+  /**
+   * Passes the rows of a system table whose keys begin with {@code prefix} and are not below {@code
+   * from} to {@code visitor}, in key order, until it returns false. They include the changes of a
+   * transaction that has not ended.
+   */
+  public void forEachTableRow(
+      SystemTable table, Bytes prefix, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
+    memtables.scanFrom(
+        disk,
+        table,
+        from,
+        (key, value) -> key.startsWith(prefix) && (value == null || visitor.test(key, value)));
+  }
+
   MemtableView memtables() {
     return memtables;
   }
@@ -234,7 +255,7 @@ public final class StoreView {
     /** How many links pay for one step of the scan, and for the first bisection of a walk. */
     private static final int STEP_LINKS = 256;
 
-    private static final int STEP_ROWS = STEP_LINKS / 4;
+    private static final int STEP_ROWS = STEP_LINKS;
 
     /** How many links pay for one row at each point that a bisection probes. */
     private static final int LINKS_PER_PROBED_ROW = 64;
@@ -324,14 +345,21 @@ public final class StoreView {
     private final @Nullable Bytes end;
     private final long revision;
     private final boolean withValues;
+    private final KvOp.RevisionBounds bounds;
     private final int direction;
     private final DiskView.KeyCursor keys;
-    private RowMap.Cursor active;
-    private RowMap.Cursor immutable;
+    private RowMap.Cursor<RevisionRow> active;
+    private RowMap.Cursor<RevisionRow> immutable;
     private boolean onDisk;
     private @Nullable RevisionRow row;
 
-    private Scan(KeyRange range, long revision, boolean withValues, boolean descending) {
+    private Scan(
+        KeyRange range,
+        long revision,
+        boolean withValues,
+        KvOp.RevisionBounds bounds,
+        boolean descending) {
+      this.bounds = bounds;
       this.end = descending ? range.from() : range.to();
       this.revision = revision;
       this.withValues = withValues;
@@ -417,7 +445,7 @@ public final class StoreView {
      */
     void skipTo(@Nullable Bytes key) {
       if (key == null) {
-        active = new RowMap.Cursor(null, Bytes.EMPTY);
+        active = new RowMap.Cursor<>(null, Bytes.EMPTY);
         immutable = active;
         onDisk = false;
         return;
@@ -491,7 +519,7 @@ public final class StoreView {
       skip(immutable, key);
     }
 
-    private static void skip(RowMap.Cursor cursor, Bytes key) {
+    private static void skip(RowMap.Cursor<RevisionRow> cursor, Bytes key) {
       RevisionRow row = cursor.row();
       if (row != null && row.key().equals(key)) {
         cursor.advance();
@@ -501,7 +529,10 @@ public final class StoreView {
     private @Nullable RevisionRow takeDisk(boolean values) {
       RevisionRow taken;
       if (keys.main() <= revision) {
-        taken = keys.isTombstone() ? null : keys.row(values);
+        taken = keys.isTombstone() ? null : keys.row(values && !bounds.any());
+        if (taken != null && values && bounds.any() && bounds.admit(taken.kv())) {
+          taken = keys.row(true);
+        }
       } else {
         taken = live(newestUpTo(keys.row(false), revision));
       }

@@ -1,9 +1,6 @@
 package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
-import java.util.Iterator;
-import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -12,25 +9,35 @@ import org.jspecify.annotations.Nullable;
  * the result on in key order. A null value stands for a removed row. Nothing is collected.
  */
 final class TableOverlay implements BiPredicate<Bytes, @Nullable Bytes> {
-  private final Iterator<Map.Entry<Bytes, @Nullable Bytes>> changes;
+  private final RowMap.Cursor<TableChange> changes;
+  private final SystemTable table;
   private final BiPredicate<Bytes, @Nullable Bytes> visitor;
-  private Map.@Nullable Entry<Bytes, @Nullable Bytes> change;
+  private @Nullable TableChange change;
   private boolean wanted = true;
 
   /** An overlay for a {@code visitor} that returns false when it wants no more rows. */
   TableOverlay(
-      SortedMap<Bytes, @Nullable Bytes> changes, BiPredicate<Bytes, @Nullable Bytes> visitor) {
-    this.changes = changes.entrySet().iterator();
+      RowMap.@Nullable Node<TableChange> changes,
+      SystemTable table,
+      Bytes from,
+      BiPredicate<Bytes, @Nullable Bytes> visitor) {
+    this.changes = new RowMap.Cursor<>(changes, TableChange.position(table, from));
+    this.table = table;
     this.visitor = visitor;
-    this.change = this.changes.hasNext() ? this.changes.next() : null;
+    this.change = current();
+  }
+
+  private @Nullable TableChange current() {
+    TableChange row = changes.row();
+    return row != null && row.table() == table ? row : null;
   }
 
   /** Takes the next row from below; returns whether more are wanted. */
   @Override
   public boolean test(Bytes key, @Nullable Bytes value) {
     boolean replaced = false;
-    while (wanted && change != null && change.getKey().compareTo(key) <= 0) {
-      replaced = change.getKey().equals(key);
+    while (wanted && change != null && change.key().compareTo(key) <= 0) {
+      replaced = change.key().equals(key);
       pass(change);
     }
     if (wanted && !replaced) {
@@ -46,8 +53,9 @@ final class TableOverlay implements BiPredicate<Bytes, @Nullable Bytes> {
     }
   }
 
-  private void pass(Map.Entry<Bytes, @Nullable Bytes> next) {
-    wanted = visitor.test(next.getKey(), next.getValue());
-    change = changes.hasNext() ? changes.next() : null;
+  private void pass(TableChange next) {
+    wanted = visitor.test(next.key(), next.value());
+    changes.advance();
+    change = current();
   }
 }

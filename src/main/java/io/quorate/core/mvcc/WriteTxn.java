@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Its memory does not depend on what it finds in the store. Its caller pauses when {@link
  * #isStepFull}, so that the memtable can go to disk. It reads previous values only for its events,
- * and gives these up when they exceed {@link WriteLimits#eventBytes}.
+ * if a watch wants them, and gives the events up when they exceed {@link WriteLimits#eventBytes}.
  */
 public final class WriteTxn {
   /**
@@ -31,6 +31,7 @@ public final class WriteTxn {
   private final WriteLimits limits;
   private final Consumer<MvccKeyValue> onWrite;
   private final long next;
+  private final boolean withPrevious;
   private int rows;
   private long putBytes;
   private long stepBeginBytes;
@@ -44,6 +45,7 @@ public final class WriteTxn {
     this.limits = limits;
     this.onWrite = onWrite;
     this.next = store.revision() + 1;
+    this.withPrevious = store.readsPrevious();
     beginStep();
   }
 
@@ -71,9 +73,13 @@ public final class WriteTxn {
     }
     store.advance(next);
     return events == null
-        ? new WrittenRevision(next, rows, putBytes, List.of(), 0)
+        ? new WrittenRevision(next, rows, putBytes, List.of(), 0, withPrevious)
         : new WrittenRevision(
-            next, rows, putBytes, Collections.unmodifiableList(events), eventBytes);
+            next, rows, putBytes, Collections.unmodifiableList(events), eventBytes, withPrevious);
+  }
+
+  private boolean readsPrevious() {
+    return withPrevious && events != null;
   }
 
   /**
@@ -118,7 +124,7 @@ public final class WriteTxn {
    * @return the pair that was there before, with its value if the put asks for it; or null
    */
   public @Nullable MvccKeyValue put(KvOp.Put put) {
-    RevisionRow old = store.newest(put.key(), events != null || put.prevKv() || put.ignoreValue());
+    RevisionRow old = store.newest(put.key(), readsPrevious() || put.prevKv() || put.ignoreValue());
     MvccKeyValue before = old == null || old.isTombstone() ? null : old.kv();
     Bytes value = put.ignoreValue() && before != null ? before.value() : put.value();
     long oldLease = before == null ? 0 : before.lease();
@@ -144,7 +150,7 @@ public final class WriteTxn {
    * @return the pair that was there, with its value if {@code withValue}; or null
    */
   public @Nullable MvccKeyValue delete(Bytes key, boolean withValue) {
-    RevisionRow row = store.newest(key, withValue || events != null);
+    RevisionRow row = store.newest(key, withValue || readsPrevious());
     if (row == null || row.isTombstone()) {
       return null;
     }
@@ -168,9 +174,9 @@ public final class WriteTxn {
         }
         if (selects.test(row)) {
           delete(
-              events == null
-                  ? row
-                  : new RevisionRow(view.withValue(row), row.sub(), row.previous()));
+              readsPrevious()
+                  ? new RevisionRow(view.withValue(row), row.sub(), row.previous())
+                  : row);
         }
       }
     }
@@ -184,14 +190,14 @@ public final class WriteTxn {
     }
   }
 
-  /** Appends {@code kv}; {@code old} has its value as long as there are events. */
+  /** Appends {@code kv}; {@code old} has its value if the event needs it. */
   private void write(MvccKeyValue kv, @Nullable RevisionRow old) {
     RevisionRow row = new RevisionRow(kv, rows++, old == null ? null : old.revision());
     store.append(row);
     onWrite.accept(kv);
     List<Event> collected = events;
     if (collected != null) {
-      Event event = new Event(kv, previous(row, old));
+      Event event = new Event(kv, withPrevious ? previous(row, old) : null);
       collected.add(event);
       eventBytes += event.heapBytes();
       if (eventBytes > limits.eventBytes()) {

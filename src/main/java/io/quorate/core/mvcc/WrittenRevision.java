@@ -10,11 +10,17 @@ import java.util.List;
  * @param putBytes the bytes of the keys and values that it has put
  * @param events its events in order; none if they exceed {@link WriteLimits#eventBytes}
  * @param eventBytes the heap that {@code events} take, in bytes
+ * @param hasPrevious whether {@code events} have their previous pairs
  */
 public record WrittenRevision(
-    long revision, int rows, long putBytes, List<Event> events, long eventBytes) {
+    long revision,
+    int rows,
+    long putBytes,
+    List<Event> events,
+    long eventBytes,
+    boolean hasPrevious) {
   /** Nothing was written. */
-  public static final WrittenRevision NONE = new WrittenRevision(0, 0, 0, List.of(), 0);
+  public static final WrittenRevision NONE = new WrittenRevision(0, 0, 0, List.of(), 0, true);
 
   /** Whether there are events that only the store has. */
   public boolean isLarge() {

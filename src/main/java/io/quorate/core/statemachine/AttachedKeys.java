@@ -2,6 +2,7 @@ package io.quorate.core.statemachine;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
 import java.util.function.Predicate;
 
@@ -30,22 +31,22 @@ public final class AttachedKeys {
   /** Visits the short keys of {@code lease} from {@code from} on, until the visitor declines. */
   static void forEachShort(KvStore store, long lease, Bytes from, Predicate<Bytes> visitor) {
     Bytes prefix = LongKeys.inlinePrefix(Bytes.ofLong(lease));
-    forEach(store, prefix, prefix.concat(from), visitor);
+    forEach(store.view(), prefix, prefix.concat(from), visitor);
   }
 
   /** Visits the long keys of {@code lease} in no useful order, until the visitor declines. */
   static void forEachLong(KvStore store, long lease, Predicate<Bytes> visitor) {
     Bytes prefix = LongKeys.digestPrefix(Bytes.ofLong(lease));
-    forEach(store, prefix, prefix, visitor);
+    forEach(store.view(), prefix, prefix, visitor);
   }
 
   /** Visits all keys of {@code lease}, until the visitor declines. */
-  static void forEach(KvStore store, long lease, Predicate<Bytes> visitor) {
-    forEach(store, Bytes.ofLong(lease), Bytes.ofLong(lease), visitor);
+  public static void forEach(StoreView view, long lease, Predicate<Bytes> visitor) {
+    forEach(view, Bytes.ofLong(lease), Bytes.ofLong(lease), visitor);
   }
 
-  private static void forEach(KvStore store, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {
-    store.forEachTableRow(
+  private static void forEach(StoreView view, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {
+    view.forEachTableRow(
         SystemTable.LEASE_KEY, prefix, from, (row, value) -> visitor.test(keyIn(row, value)));
   }
 }

@@ -85,7 +85,7 @@ final class LeaseTable implements LeaseIndex {
   /** Passes the keys of a lease to {@code visitor}, in no useful order. */
   void forEachKey(long id, Consumer<Bytes> visitor) {
     AttachedKeys.forEach(
-        store,
+        store.view(),
         id,
         key -> {
           visitor.accept(key);

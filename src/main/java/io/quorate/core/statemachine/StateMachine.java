@@ -25,7 +25,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -188,6 +187,11 @@ public final class StateMachine {
    */
   public void beginBatch(DiskView disk) {
     store.beginBatch(disk);
+  }
+
+  /** See {@link KvStore#readPrevious}. It changes nothing that is replicated. */
+  public void readPrevious(boolean isWanted) {
+    store.readPrevious(isWanted);
   }
 
   /** Ends the batch; returns what readers may see from then on. */
@@ -444,11 +448,6 @@ public final class StateMachine {
   /** The lease {@code id}, or null. */
   public @Nullable ReplicatedLease lease(long id) {
     return leases.find(id);
-  }
-
-  /** Passes the keys of lease {@code id} to {@code visitor}, unsorted; within a batch only. */
-  public void forEachKeyOfLease(long id, Consumer<Bytes> visitor) {
-    leases.forEachKey(id, visitor);
   }
 
   /** The index of the last applied entry. */

@@ -16,8 +16,8 @@ final class CatchUp {
   /** How many ranges one pass over a large revision locates, for each watch of a slice. */
   private static final int LOCATED_RANGES_FACTOR = 4;
 
-  /** With more ranges that want previous pairs, a read returns those of all keys. */
-  private static final int PREVIOUS_RANGES_MAX = 256;
+  /** With more ranges, a read covers all keys. */
+  private static final int READ_RANGES_MAX = 256;
 
   private final WatcherStates states;
   private final EventSender sender;
@@ -32,13 +32,10 @@ final class CatchUp {
     this.watchersMax = watchersMax;
   }
 
-  /**
-   * The ranges for which a read of history returns previous pairs, so that it serves all watches.
-   */
-  Set<KeyRange> previousRanges() {
-    Set<KeyRange> wanted = states.previousWanted();
+  /** The ranges of a read of history that has to cover {@code wanted}. */
+  static Set<KeyRange> rangesToRead(Set<KeyRange> wanted) {
     return new LinkedHashSet<>(
-        wanted.size() > PREVIOUS_RANGES_MAX ? List.of(HistoryRead.Events.ALL_KEYS) : wanted);
+        wanted.size() > READ_RANGES_MAX ? List.of(HistoryRead.Events.ALL_KEYS) : wanted);
   }
 
   /** The read for the watches that wait for {@code position}, a revision too large for memory. */

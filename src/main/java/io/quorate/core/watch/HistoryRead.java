@@ -35,6 +35,7 @@ public sealed interface HistoryRead {
    * @param toRevision the end, exclusive; above {@code fromRevision}
    * @param bytesMax how much to read, in bytes of the heap; a single revision may exceed it
    * @param revisionBytesMax the size above which a revision is not read
+   * @param keysOf the ranges whose events are needed
    * @param previousOf the ranges whose events need their previous pairs
    */
   record Events(
@@ -42,21 +43,25 @@ public sealed interface HistoryRead {
       long toRevision,
       int bytesMax,
       long revisionBytesMax,
+      Set<KeyRange> keysOf,
       Set<KeyRange> previousOf)
       implements HistoryRead {
     static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
 
     /** Whether the events of this read have all that {@code watcher} needs. */
     boolean serves(Watcher watcher) {
-      return !Watcher.wantsPrevious(watcher.flags)
-          || previousOf.contains(watcher.range)
-          || previousOf.contains(ALL_KEYS);
+      return covers(keysOf, watcher.range)
+          && (!Watcher.wantsPrevious(watcher.flags) || covers(previousOf, watcher.range));
     }
 
-    /** Tells whether a key is in one of {@link #previousOf}. */
-    Predicate<Bytes> needsPrevious() {
+    private static boolean covers(Set<KeyRange> read, KeyRange range) {
+      return read.contains(range) || read.contains(ALL_KEYS);
+    }
+
+    /** Tells whether a key is in one of {@code wanted}. */
+    static Predicate<Bytes> anyOf(Set<KeyRange> wanted) {
       IntervalTree<KeyRange> ranges = new IntervalTree<>();
-      previousOf.forEach(range -> ranges.put(range, range));
+      wanted.forEach(range -> ranges.put(range, range));
       return key -> {
         boolean[] found = {false};
         ranges.forEachContaining(key, range -> found[0] = true);
@@ -76,7 +81,13 @@ public sealed interface HistoryRead {
       long to = Math.min(toRevision - 1, view.revision());
       EventReader.Slice slice =
           EventReader.read(
-              view, compacted, fromRevision, to, bytesMax, revisionBytesMax, needsPrevious());
+              view,
+              compacted,
+              fromRevision,
+              to,
+              bytesMax,
+              revisionBytesMax,
+              new EventReader.Wanted(anyOf(keysOf), anyOf(previousOf)));
       return slice.next() == fromRevision
           ? new HistorySlice.TooLarge()
           : new HistorySlice.Events(RevisionEvents.split(slice.events()), slice.next());

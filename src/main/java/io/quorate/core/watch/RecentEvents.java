@@ -54,12 +54,23 @@ final class RecentEvents {
     trimTo(bytesMax / UNNEEDED_DIVISOR);
   }
 
+  /** Drops the events up to {@code revision}, inclusive. */
+  void dropUpTo(long revision) {
+    while (head < changes.size() && changes.get(head).revision() <= revision) {
+      dropFirst();
+    }
+  }
+
+  private void dropFirst() {
+    RevisionEvents dropped = changes.get(head++);
+    bytes -= dropped.sizeBytes();
+    droppedBytes += dropped.sizeBytes();
+    from = dropped.revision() + 1;
+  }
+
   private void trimTo(long limit) {
     while (bytes > limit) {
-      RevisionEvents dropped = changes.get(head++);
-      bytes -= dropped.sizeBytes();
-      droppedBytes += dropped.sizeBytes();
-      from = dropped.revision() + 1;
+      dropFirst();
     }
     if (droppedBytes > limit / DROPPED_DIVISOR) {
       changes.subList(0, head).clear();

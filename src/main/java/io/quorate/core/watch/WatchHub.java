@@ -6,9 +6,11 @@ import io.quorate.core.mvcc.Event;
 import io.quorate.core.mvcc.KeyRange;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
@@ -72,11 +74,14 @@ public final class WatchHub {
       new TreeSet<>(
           Comparator.comparingLong((WatchStream stream) -> stream.progressDueNanos)
               .thenComparingLong(stream -> stream.id));
+  private final Set<WatchStream> progressRequested = new LinkedHashSet<>();
 
   // What releases the events that the store keeps, by their first revision.
   private final TreeMap<Long, Runnable> retained = new TreeMap<>();
   private long revision;
   private long compactRevision;
+  // The recent events up to this revision may lack their previous pairs.
+  private long lacksPreviousTo;
   // The reads in flight by their first revision.
   private final Map<Long, HistoryRead> reading = new TreeMap<>();
   // The revisions that the last reads have found too large.
@@ -130,6 +135,7 @@ public final class WatchHub {
     WatchStream stream = streams.remove(streamId);
     if (stream != null) {
       progressDue.remove(stream);
+      progressRequested.remove(stream);
       for (Watcher watcher : stream.watchers.values()) {
         states.move(watcher, Watcher.SyncState.GONE, 0);
       }
@@ -193,17 +199,25 @@ public final class WatchHub {
   }
 
   /**
-   * Sends a progress notification for all watches of the stream, if it has any, all are synced and
-   * the stream is not full. Otherwise the request is dropped, as in etcd: the client asks again.
+   * Sends a progress notification for all watches of the stream, if it has any, as soon as all are
+   * synced and the stream is not full. Requests that wait for that get one response.
    */
   public void requestProgress(long streamId) {
     WatchStream stream = streams.get(streamId);
-    if (stream != null
-        && stream.synced > 0
-        && stream.unready == 0
-        && stream.sink.writableBytes() > 0) {
+    if (stream != null && !answerProgress(stream)) {
+      progressRequested.add(stream);
+    }
+  }
+
+  /** Returns false if the request has to wait. */
+  private boolean answerProgress(WatchStream stream) {
+    if (stream.unready > 0 || (stream.synced > 0 && stream.sink.writableBytes() <= 0)) {
+      return false;
+    }
+    if (stream.synced > 0) {
       stream.sink.send(new Delivery.Progress(Delivery.NO_ID, revision));
     }
+    return true;
   }
 
   /** Sends a progress notification to every synced watch, whether or not it has asked for them. */
@@ -243,6 +257,21 @@ public final class WatchHub {
       for (Watcher missed : sender.send(states.synced(), change)) {
         states.move(missed, Watcher.SyncState.VICTIM, revision);
       }
+    }
+  }
+
+  /** Whether a watch needs the previous pairs of the next events. */
+  public boolean wantsPrevious() {
+    return states.wantingPrevious() > 0;
+  }
+
+  /** Like {@link #onApplied}, for changes whose previous pairs were not read. */
+  public void onAppliedWithoutPrevious(List<RevisionEvents> changes) {
+    if (wantsPrevious()) {
+      onStored(changes.getLast().revision());
+    } else {
+      onApplied(changes);
+      lacksPreviousTo = revision;
     }
   }
 
@@ -315,11 +344,17 @@ public final class WatchHub {
 
   /**
    * Delivers the kept slices of history, and one slice of the recent events, to the unsynced
-   * watches that need nothing older.
+   * watches that need nothing older. Then answers the requests for progress that have waited.
    *
    * @return whether there is more to do at once
    */
   public boolean catchUp() {
+    boolean hasMore = serveSlice();
+    progressRequested.removeIf(this::answerProgress);
+    return hasMore;
+  }
+
+  private boolean serveSlice() {
     states.releaseVictims();
     boolean served = serveKept();
     Long position = states.unsynced().ceilingKey(recent.from());
@@ -374,7 +409,8 @@ public final class WatchHub {
             recent.from(),
             limits.historyBytesMax(),
             limits.revisionBytesMax(),
-            catchUp.previousRanges()));
+            CatchUp.rangesToRead(states.keysWanted()),
+            CatchUp.rangesToRead(states.previousWanted())));
   }
 
   private HistoryRead begin(HistoryRead read) {
@@ -469,6 +505,9 @@ public final class WatchHub {
     if (start > 0 && start < compactRevision) {
       stream.sink.send(new Delivery.Compacted(id, compactRevision));
       return;
+    }
+    if (request.options().prevKv() && start > 0 && start <= lacksPreviousTo) {
+      recent.dropUpTo(lacksPreviousTo);
     }
     if (watcher.progressNotify) {
       stream.progressNotified.add(watcher);

@@ -30,10 +30,12 @@ final class WatcherStates {
   private final Set<WatchStream> writable = new LinkedHashSet<>();
   // The numbers of victims by next revision.
   private final NavigableMap<Long, Integer> victims = new TreeMap<>();
-  // The numbers of slow watches that want previous pairs, by range.
+  // The numbers of slow watches by range, and of those that want previous pairs.
+  private final Map<KeyRange, Integer> keysWanted = new LinkedHashMap<>();
   private final Map<KeyRange, Integer> previousWanted = new LinkedHashMap<>();
   private int watchers;
   private int slow;
+  private int wantingPrevious;
 
   WatcherIndex synced() {
     return synced;
@@ -67,6 +69,16 @@ final class WatcherStates {
     return Math.min(
         Objects.requireNonNullElse(unsynced.ceilingKey(from), Long.MAX_VALUE),
         Objects.requireNonNullElse(victims.ceilingKey(from), Long.MAX_VALUE));
+  }
+
+  /** The number of watches that are not gone, and want previous pairs. */
+  int wantingPrevious() {
+    return wantingPrevious;
+  }
+
+  /** The ranges of the slow watches; only {@link #move} changes them. */
+  Set<KeyRange> keysWanted() {
+    return keysWanted.keySet();
   }
 
   /** The ranges of the slow watches that want previous pairs; only {@link #move} changes them. */
@@ -163,6 +175,9 @@ final class WatcherStates {
   }
 
   private void count(Watcher watcher, int one) {
+    if (watcher.state != Watcher.SyncState.GONE && Watcher.wantsPrevious(watcher.flags)) {
+      wantingPrevious += one;
+    }
     switch (watcher.state) {
       case UNSYNCED, VICTIM -> {
         slow += one;
@@ -170,6 +185,7 @@ final class WatcherStates {
         if (watcher.state == Watcher.SyncState.VICTIM) {
           count(victims, watcher.nextRevision, one);
         }
+        count(keysWanted, watcher.range, one);
         if (Watcher.wantsPrevious(watcher.flags)) {
           count(previousWanted, watcher.range, one);
         }

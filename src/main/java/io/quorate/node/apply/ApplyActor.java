@@ -1,9 +1,6 @@
 package io.quorate.node.apply;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.Check;
-import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.WriteLimits;
@@ -32,7 +29,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -74,17 +70,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   /** Completes with the applied index when everything applied so far is on disk. */
   public record ForceCheckpoint(CompletableFuture<Long> done) implements Command {}
 
-  /**
-   * Passes the keys of a lease to {@code visitor}, unsorted, on the actor's thread.
-   *
-   * @param exact whether to wait for the end of a large entry, rather than see a part of its
-   *     changes
-   * @param done fails with the error that the visitor throws, if it does
-   */
-  public record VisitLeaseKeys(
-      long id, boolean exact, Consumer<Bytes> visitor, CompletableFuture<Void> done)
-      implements Command {}
-
   /** Replaces the whole state by a snapshot; {@link RaftListener#installed} reports the end. */
   public record Install(StoreImport content) implements Command {}
 
@@ -93,7 +78,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private enum Signal implements Command {
     TICK,
-    /** Applies the next waiting batch, and answers the next queries. */
+    /** Applies the next waiting batch. */
     APPLY_WAITING
   }
 
@@ -162,12 +147,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
 
   private static final Logger LOG = FieldLogger.of(ApplyActor.class);
 
-  /** The most queries for keys of leases, of each kind, that wait for their turn. */
-  private static final int LEASE_QUERIES_MAX = 10_000;
-
-  /** After so many leases and keys, further queries wait for the next batch. */
-  private static final int LEASE_QUERY_STEPS_MAX = 512;
-
   /** An entry is logged when it has taken so many steps. */
   private static final int LOGGED_STEPS = 16;
 
@@ -176,9 +155,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   private final Supplier<StateMachine> restore;
   private StateMachine machine;
   private @Nullable StoreImport installing;
-  // One of each is answered after each batch, so that neither they nor writes starve the others.
-  private final Deque<VisitLeaseKeys> exactQueries = new ArrayDeque<>();
-  private final Deque<VisitLeaseKeys> inexactQueries = new ArrayDeque<>();
   private final Dependencies dependencies;
   private final NodeLimits limits;
   private final Clock clock;
@@ -232,7 +208,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
         .onMessage(ForceCheckpoint.class, this::onForceCheckpoint)
         .onMessage(Install.class, this::onInstall)
         .onMessage(StoreReplaced.class, replaced -> onStoreReplaced())
-        .onMessage(VisitLeaseKeys.class, this::onVisitLeaseKeys)
         .onMessage(Signal.class, this::onSignal)
         .build();
   }
@@ -260,7 +235,6 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     if (canApply()) {
       applyBatch();
     }
-    answerLeaseQueries();
     checkpointIfDue();
     signalIfMore();
     return this;
@@ -273,8 +247,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
   }
 
   private void signalIfMore() {
-    boolean canAnswer = canAnswer(exactQueries) || canAnswer(inexactQueries);
-    if ((canApply() || canAnswer) && !signalled) {
+    if (canApply() && !signalled) {
       signalled = true;
       getContext().getSelf().tell(Signal.APPLY_WAITING);
     }
@@ -294,6 +267,7 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     dependencies.reader().beginBatch();
     try (DiskView view = dependencies.disk().openView()) {
       machine.beginBatch(view);
+      machine.readPrevious(dependencies.listener().wantsPrevious());
       // An entry may scan a million keys, or wait for the disk; that must not delay heartbeats.
       RelayPool.runLongTask(() -> applyEntries(results, confChanges));
       results.forEach(this::scheduleCheckpoint);
@@ -501,49 +475,5 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     }
     checkpointWaiters.add(force.done());
     return checkpointIfDue();
-  }
-
-  private Behavior<Command> onVisitLeaseKeys(VisitLeaseKeys query) {
-    Deque<VisitLeaseKeys> queries = query.exact() ? exactQueries : inexactQueries;
-    if (queries.size() < LEASE_QUERIES_MAX) {
-      queries.add(query);
-      signalIfMore();
-    } else {
-      query.done().completeExceptionally(EtcdError.REQUEST_TOO_MANY_REQUESTS.exception());
-    }
-    return this;
-  }
-
-  private boolean canAnswer(Deque<VisitLeaseKeys> queries) {
-    return !queries.isEmpty()
-        && installing == null
-        && !(queries.element().exact() && machine.isPaused());
-  }
-
-  private void answerLeaseQueries() {
-    long visited = 0;
-    while (visited < LEASE_QUERY_STEPS_MAX && canAnswer(inexactQueries)) {
-      visited += 1 + answer(inexactQueries.remove());
-    }
-    if (canAnswer(exactQueries)) {
-      answer(exactQueries.remove());
-    }
-  }
-
-  /** Returns the number of keys that were visited. */
-  private long answer(VisitLeaseKeys query) {
-    AtomicLong keys = new AtomicLong();
-    Consumer<Bytes> visitor = query.visitor().andThen(key -> keys.incrementAndGet());
-    // Only a batch can read the store. This one writes nothing.
-    try (DiskView view = dependencies.disk().openView()) {
-      machine.beginBatch(view);
-      RelayPool.runLongTask(() -> machine.forEachKeyOfLease(query.id(), visitor));
-      query.done().complete(null);
-    } catch (EtcdException refusal) {
-      query.done().completeExceptionally(refusal);
-    } finally {
-      machine.endBatch();
-    }
-    return keys.get();
   }
 }

@@ -8,6 +8,9 @@ import java.util.List;
  * messages.
  */
 public interface ChangeListener {
+  /** Whether the events of the next batch need their previous pairs. */
+  boolean wantsPrevious();
+
   /**
    * A batch was applied. Readers do not see it yet, and its proposals are not completed.
    *

@@ -248,7 +248,7 @@ public final class LeaseActor extends AbstractBehavior<LeaseActor.Command> {
         ask.reply().complete(LeaseTimeToLive.notFound(ask.id()));
       } else {
         CompletionStage<List<Bytes>> keys =
-            ask.keys() ? port.keys(ask.id()) : CompletableFuture.completedStage(List.of());
+            ask.keys() ? port.keys().list(ask.id()) : CompletableFuture.completedStage(List.of());
         answer(
             ask,
             keys.thenApply(list ->

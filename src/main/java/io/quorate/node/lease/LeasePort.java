@@ -64,11 +64,20 @@ public interface LeasePort {
   /** Asks the leader for the TTL of a lease, with retries as in {@link #renewAtLeader}. */
   CompletionStage<LeaseTimeToLive> timeToLiveAtLeader(long id, boolean keys);
 
-  /** The keys of a lease in order; none if it does not exist. Fails if they exceed the memory. */
-  CompletionStage<List<Bytes>> keys(long id);
+  /** The keys that are attached to leases. A check fails with the first error that it throws. */
+  interface Keys {
+    /** Those of a lease in order; none if it does not exist. Fails if they exceed the memory. */
+    CompletionStage<List<Bytes>> list(long id);
 
-  /** Passes each key of a lease to {@code check}; fails with the first error that it throws. */
-  CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check);
+    /** Passes each key of a lease to {@code check} if that is quick, or else returns false. */
+    CompletionStage<Boolean> checkIfFew(long id, Consumer<Bytes> check);
+
+    /** Passes each key of the leases to {@code check}. */
+    CompletionStage<Void> check(List<Long> ids, Consumer<Bytes> check);
+  }
+
+  /** The keys of this member's store. */
+  Keys keys();
 
   /** Proposes a command of this member; completes when it is committed, before it is applied. */
   CompletionStage<?> commit(StateMachineCommand command);

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -118,6 +119,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
      * or its copy has timed out, the result is {@code at}, so that the compaction stops waiting.
      */
     long settledTo(long at);
+
+    /** Runs {@code action} once, as soon as the archive has copied more than {@code revision}. */
+    default void whenBeyond(long revision, Runnable action) {}
   }
 
   /** Hears when the store is replaced. */
@@ -147,10 +151,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   /** A compaction of which a step at {@code beginNanos} was, or will be, the first. */
   private record Running(long at, long beginNanos, boolean hasOvertaken) {}
 
-  /** The pause before a step that a read delays is tried again. */
+  /** The pause before a step that a read or the archive delays is tried again. */
   private static final Duration HELD_PAUSE = Duration.ofMillis(100);
-
-  private static final Duration ARCHIVE_PAUSE = Duration.ofMillis(10);
 
   /** Above this size of the rows on disk, compaction does not compute a hash. */
   private static final long HASH_BYTES_MAX = 1L << 30;
@@ -304,7 +306,11 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     // Rows are removed right behind the archive, while their pages are still cached.
     long settled = dependencies.archive().settledTo(running.at());
     if (settled < running.at() && settled <= store.compactionProgress().cursor().main()) {
-      scheduleStep(isPaced ? PACED_PAUSE_MAX : ARCHIVE_PAUSE);
+      scheduleStep(HELD_PAUSE);
+      if (!isPaced) {
+        ActorRef<Command> self = getContext().getSelf();
+        dependencies.archive().whenBeyond(settled, () -> self.tell(Signal.COMPACT_STEP));
+      }
       return this;
     }
     if (!dependencies.hold().mayRemove(running.at())) {

@@ -84,6 +84,7 @@ public final class UndoHistory implements Checkpointer.Archive {
   private long compacted;
   private long reached = Long.MIN_VALUE;
   private long busySinceNanos;
+  private Runnable onReached = () -> {};
   private volatile long progressNanos;
   private volatile boolean isStopped;
 
@@ -164,6 +165,15 @@ public final class UndoHistory implements Checkpointer.Archive {
     return !settings.isOn() || (reached < compacted && isLate) ? at : Math.min(reached, at);
   }
 
+  @Override
+  public synchronized void whenBeyond(long revision, Runnable action) {
+    if (reached > revision) {
+      action.run();
+    } else {
+      onReached = action;
+    }
+  }
+
   private Duration since(long nanos) {
     return Duration.ofNanos(threads.clock().nanoTime() - nanos);
   }
@@ -202,6 +212,8 @@ public final class UndoHistory implements Checkpointer.Archive {
     attempt(archiver::enforceHardLimit);
     synchronized (this) {
       reached = done.get();
+      onReached.run();
+      onReached = () -> {};
       if (reached < compacted && !isStopped) {
         writer.execute(this::step);
       }

@@ -11,6 +11,7 @@ import io.quorate.core.watch.WatchSink;
 import io.quorate.core.watch.WatchStats;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -68,8 +69,13 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   /** A full stream can take responses again. */
   public record Writable(long streamId) implements Command {}
 
-  /** The store has changed. Revisions come in order, without gaps, and once. */
-  public record Applied(List<RevisionEvents> changes, Runnable handled) implements Command {}
+  /**
+   * The store has changed. Revisions come in order, without gaps, and once.
+   *
+   * @param hasPrevious whether the events have their previous pairs
+   */
+  public record Applied(List<RevisionEvents> changes, boolean hasPrevious, Runnable handled)
+      implements Command {}
 
   /**
    * The store has reached {@code revision}, and the events since the last message are only there.
@@ -108,18 +114,21 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
    * @param compactRevision the compact revision of the store, 0 or less for none
    * @param nanos a monotonic clock, in nanoseconds
    * @param jitter a random number from 0 to below its argument
+   * @param wantsPrevious is set while a watch needs the previous pairs of events
    */
   public record Settings(
       WatchLimits limits,
       long revision,
       long compactRevision,
       LongSupplier nanos,
-      LongUnaryOperator jitter) {}
+      LongUnaryOperator jitter,
+      AtomicBoolean wantsPrevious) {}
 
   private final TimerScheduler<Command> timers;
   private final HistoryReader history;
   private final LongSupplier nanos;
   private final WatchHub hub;
+  private final AtomicBoolean wantsPrevious;
   private long tickNanos = Long.MAX_VALUE;
   private boolean catchingUp;
   private boolean readPaused;
@@ -133,6 +142,7 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
     this.timers = timers;
     this.history = history;
     this.nanos = settings.nanos();
+    this.wantsPrevious = settings.wantsPrevious();
     this.hub =
         new WatchHub(
             settings.limits(), settings.revision(), settings.compactRevision(), settings.jitter());
@@ -168,7 +178,12 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   }
 
   private Behavior<Command> onApplied(Applied applied) {
-    hub.onApplied(applied.changes());
+    if (applied.hasPrevious()) {
+      hub.onApplied(applied.changes());
+    } else {
+      hub.onAppliedWithoutPrevious(applied.changes());
+    }
+    wantsPrevious.set(hub.wantsPrevious());
     applied.handled().run();
     return settle();
   }
@@ -199,13 +214,15 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   }
 
   private Behavior<Command> onCreate(Create create) {
+    // Before the client hears of the watch, and then writes.
+    wantsPrevious.compareAndSet(false, create.request().options().prevKv());
     hub.create(create.streamId(), create.request());
     return settle();
   }
 
   private Behavior<Command> onCancel(Cancel cancel) {
     hub.cancel(cancel.streamId(), cancel.watchId());
-    return this;
+    return settle();
   }
 
   private Behavior<Command> onOpen(Open open) {

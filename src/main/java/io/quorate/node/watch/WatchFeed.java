@@ -6,6 +6,7 @@ import io.quorate.node.store.CompactionHold;
 import io.quorate.platform.heap.HeapClaim;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -19,22 +20,32 @@ public final class WatchFeed {
   private final long backlogBytesMax;
   private final HeapClaim backlog;
   private final CompactionHold holds;
+  private final BooleanSupplier wantsPrevious;
 
   /** A feed that lets events of about {@code backlogBytesMax} wait for {@code actor}. */
   public WatchFeed(
       ActorRef<WatchActor.Command> actor,
       CompactionHold holds,
       HeapClaim backlog,
-      long backlogBytesMax) {
+      long backlogBytesMax,
+      BooleanSupplier wantsPrevious) {
+    this.wantsPrevious = wantsPrevious;
     this.holds = holds;
     this.backlog = backlog;
     this.actor = actor;
     this.backlogBytesMax = backlogBytesMax;
   }
 
+  /** Whether the next writes are to read previous pairs. Otherwise a watch reads them later. */
+  public boolean wantsPrevious() {
+    return wantsPrevious.getAsBoolean();
+  }
+
   /** The store has written {@code revisions}, in order. */
   public void written(List<WrittenRevision> revisions) {
+    boolean hasPrevious = revisions.stream().allMatch(WrittenRevision::hasPrevious);
     if (backlog.bytes() > backlogBytesMax
+        || (!hasPrevious && wantsPrevious())
         || revisions.stream().anyMatch(WrittenRevision::isLarge)) {
       CompactionHold.Hold hold = holds.take(revisions.get(0).revision() - 1);
       actor.tell(
@@ -49,7 +60,7 @@ public final class WatchFeed {
     }
     long queued = bytes;
     backlog.add(queued);
-    actor.tell(new WatchActor.Applied(changes, () -> backlog.release(queued)));
+    actor.tell(new WatchActor.Applied(changes, hasPrevious, () -> backlog.release(queued)));
   }
 
   /** The store was compacted at {@code revision}. */

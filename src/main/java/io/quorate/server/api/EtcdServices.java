@@ -178,7 +178,6 @@ public final class EtcdServices {
             authenticator,
             quota,
             new SecureRandom()::nextLong,
-            new CallQueue(node.threads(), LeaseService.QUICK_CHECKS_MAX),
             new CallQueue(node.threads()),
             new CallQueue(node.threads())),
         HeapGuard.leases(

@@ -40,12 +40,9 @@ import io.quorate.server.api.common.CallQueue;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import io.quorate.server.api.common.StateQuota;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -63,10 +60,8 @@ final class LeaseService implements Lease, Renewal {
    *
    * @param quota refuses a grant for which there is no room
    * @param random generates 64 random bits, for the ids of leases that clients leave to the server
-   * @param quickChecks admits checks of the permissions for the keys of a lease, if these are few
-   * @param keyChecks admits the other ones
-   * @param keyLists admits the listing of these keys, which also waits for large entries and the
-   *     leader
+   * @param keyChecks admits checks of the permissions for the keys of leases, if these are many
+   * @param keyLists admits the listing of these keys, which also waits for the leader
    */
   record Shared(
       ActorRef<LeaseActor.Command> actor,
@@ -75,18 +70,11 @@ final class LeaseService implements Lease, Renewal {
       Authenticator authenticator,
       QuotaGuard quota,
       LongSupplier random,
-      CallQueue quickChecks,
       CallQueue keyChecks,
       CallQueue keyLists) {}
 
   /** The heap that a lease takes while it is listed: its id, and its part of the message. */
   private static final int LISTED_BYTES = 80;
-
-  /** How many quick checks are in progress at a time. */
-  static final int QUICK_CHECKS_MAX = 256;
-
-  /** A quick check gives up beyond so many keys. */
-  static final int QUICK_KEYS_MAX = 16;
 
   private final Shared shared;
   private final LeasePort port;
@@ -174,23 +162,15 @@ final class LeaseService implements Lease, Renewal {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** Each check waits for a batch of writes, so those of usual leases must not take turns. */
   private CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
-    AtomicInteger visited = new AtomicInteger();
-    Consumer<Bytes> quickCheck =
-        key -> {
-          if (visited.incrementAndGet() > QUICK_KEYS_MAX) {
-            throw EtcdError.CANCELED.exception();
-          }
-          check.accept(key);
-        };
-    return shared
-        .quickChecks()
-        .take(call, () -> port.checkKeys(id, quickCheck))
-        .exceptionallyCompose(failure ->
-            visited.get() > QUICK_KEYS_MAX
-                ? shared.keyChecks().take(call, () -> port.checkKeys(id, check))
-                : CompletableFuture.failedFuture(failure));
+    return port.keys()
+        .checkIfFew(id, check)
+        .thenCompose(isChecked ->
+            isChecked ? CompletableFuture.completedFuture(null) : checkInTurn(List.of(id), check));
+  }
+
+  private CompletionStage<Void> checkInTurn(List<Long> ids, Consumer<Bytes> check) {
+    return shared.keyChecks().take(call, () -> port.keys().check(ids, check));
   }
 
   private CompletionStage<LeaseKeepAliveResponse> renewPermitted(long id) {
@@ -253,26 +233,9 @@ final class LeaseService implements Lease, Renewal {
     }
     AccessCheck access = authenticator.access(context);
     access.auth().checkLoggedIn(access.client());
-    CompletableFuture<Void> permitted = new CompletableFuture<>();
-    readKeys(access, access.isRoot() ? Collections.emptyIterator() : leases.iterator(), permitted);
-    return permitted.thenApply(done -> leases);
-  }
-
-  /** Checks the keys of one lease at a time, since all of them may be as many as the store has. */
-  private void readKeys(
-      AccessCheck access, Iterator<Long> leases, CompletableFuture<Void> permitted) {
-    if (!leases.hasNext()) {
-      permitted.complete(null);
-      return;
-    }
-    checkKeys(leases.next(), access::readKey)
-        .whenComplete((done, refusal) -> {
-          if (refusal == null) {
-            readKeys(access, leases, permitted);
-          } else {
-            permitted.completeExceptionally(refusal);
-          }
-        });
+    return access.isRoot()
+        ? CompletableFuture.completedStage(leases)
+        : checkInTurn(leases, access::readKey).thenApply(_ -> leases);
   }
 
   private ResponseHeader header(long revision) {

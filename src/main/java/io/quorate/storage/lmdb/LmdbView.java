@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
@@ -371,6 +372,11 @@ final class LmdbView implements DiskView {
     @Override
     public RevisionRow row(boolean withValue) {
       return codec.decode(cursor.key(), cursor.val(), Bytes.EMPTY, withValue);
+    }
+
+    @Override
+    public RevisionRow row(Predicate<Bytes> withValue) {
+      return codec.decode(cursor.key(), cursor.val(), withValue);
     }
 
     @Override

@@ -51,9 +51,7 @@ final class LmdbWriter {
         }
       });
     }
-    for (SystemTable table : SystemTable.values()) {
-      memtable.changes(table).forEach((key, value) -> putTable(txn, table, key, value));
-    }
+    memtable.forEachChange(row -> putTable(txn, row.table(), row.key(), row.value()));
   }
 
   void putMeta(Txn<ByteBuffer> txn, Bytes name, Bytes value) {

@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RowSize;
 import java.nio.ByteBuffer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,9 @@ final class RowCodec {
   private static final int IN_PIECES = 16;
   private static final int FIELDS_BEFORE_PREVIOUS = 4;
   private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
+
+  private static final Predicate<Bytes> ANY_VALUE = _ -> true;
+  private static final Predicate<Bytes> NO_VALUE = _ -> false;
 
   /** Reads the value of a revision from {@link ValuePieces}. */
   interface Pieces {
@@ -206,7 +210,7 @@ final class RowCodec {
   RowHead head(ByteBuffer lmdbKey, ByteBuffer in, int verifiedBytesMax) {
     RowSize size = in.remaining() > verifiedBytesMax ? unverifiedSize(in) : null;
     if (size != null && !size.isTombstone() && revision(in).equals(LmdbKeys.toRevision(lmdbKey))) {
-      RevisionRow row = decode(in, Bytes.EMPTY, false);
+      RevisionRow row = decode(in, Bytes.EMPTY, NO_VALUE);
       long version = row.kv().version();
       if (version == 1
           ? row.kv().createRevision() == row.main()
@@ -245,13 +249,18 @@ final class RowCodec {
    */
   RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in, Bytes key, boolean withValue) {
     verify(lmdbKey, in);
-    return decode(in, key, withValue);
+    return decode(in, key, withValue ? ANY_VALUE : NO_VALUE);
   }
 
   /** Decodes a row of {@code revs}, which contains its key. */
   RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in) {
+    return decode(lmdbKey, in, ANY_VALUE);
+  }
+
+  /** The same, but without the value unless the key passes {@code withValue}. */
+  RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in, Predicate<Bytes> withValue) {
     verify(lmdbKey, in);
-    return decode(in, Bytes.EMPTY, true);
+    return decode(in, Bytes.EMPTY, withValue);
   }
 
   /** Decodes a row of {@code revs}, and leaves its value empty. */
@@ -259,7 +268,7 @@ final class RowCodec {
     return decode(lmdbKey, in, Bytes.EMPTY, false);
   }
 
-  private RevisionRow decode(ByteBuffer in, Bytes knownKey, boolean withValue) {
+  private RevisionRow decode(ByteBuffer in, Bytes knownKey, Predicate<Bytes> withValueOf) {
     int flags = in.get(in.position());
     at = in.position() + 1;
     long main = getVarLong(in);
@@ -274,6 +283,7 @@ final class RowCodec {
       at += Long.BYTES;
     }
     Bytes key = (flags & HAS_KEY) != 0 ? getBytes(in) : knownKey;
+    boolean withValue = withValueOf.test(key);
     Bytes value = Bytes.EMPTY;
     if (withValue && (flags & HAS_VALUE) != 0) {
       value = getBytes(in);

@@ -101,7 +101,13 @@ public final class KvStoreHarness {
     try (DiskView view = disk.openView()) {
       StoreView rows = new StoreView(store.memtables(), view);
       return EventReader.read(
-          rows, rows.compacted(), from, to, bytesMax, Long.MAX_VALUE, key -> true);
+          rows,
+          rows.compacted(),
+          from,
+          to,
+          bytesMax,
+          Long.MAX_VALUE,
+          new EventReader.Wanted(_ -> true, _ -> true));
     }
   }
 

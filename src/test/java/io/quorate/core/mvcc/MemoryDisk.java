@@ -33,17 +33,8 @@ public final class MemoryDisk implements TestDisk {
   public void write(Memtable memtable, long revision, long compacted) {
     memtable.forEachKey(row -> keys.put(row.key(), row));
     memtable.forEachRevision(row -> revisions.put(row.revision(), row));
-    for (SystemTable table : SystemTable.values()) {
-      memtable
-          .changes(table)
-          .forEach((key, value) -> {
-            if (value == null) {
-              tables.get(table).remove(key);
-            } else {
-              tables.get(table).put(key, value);
-            }
-          });
-    }
+    memtable.forEachChange(
+        row -> tables.get(row.table()).compute(row.key(), (_, _) -> row.value()));
   }
 
   @Override

@@ -13,19 +13,23 @@ import org.junit.jupiter.api.Test;
 class RowMapTest {
   private static final int KEYS = 300;
 
-  private final RowMap map = new RowMap();
+  private final RowMap<RevisionRow> map = new RowMap<>();
 
   private static RevisionRow row(Bytes key, long main) {
     return new RevisionRow(new MvccKeyValue(key, 1, main, 1, Bytes.EMPTY, 0), 0, null);
+  }
+
+  private static void put(RowMap<RevisionRow> map, RevisionRow row) {
+    map.put(row.key(), row);
   }
 
   private static Bytes key(int number) {
     return Bytes.utf8(String.format("%05d", number));
   }
 
-  private static List<RevisionRow> rowsFrom(RowMap.Node version, Bytes from) {
+  private static List<RevisionRow> rowsFrom(RowMap.Node<RevisionRow> version, Bytes from) {
     List<RevisionRow> rows = new ArrayList<>();
-    RowMap.Cursor cursor = new RowMap.Cursor(version, from);
+    RowMap.Cursor<RevisionRow> cursor = new RowMap.Cursor<>(version, from);
     for (RevisionRow row = cursor.row(); row != null; row = cursor.row()) {
       rows.add(row);
       cursor.advance();
@@ -39,7 +43,7 @@ class RowMapTest {
     TreeMap<Bytes, RevisionRow> expected = new TreeMap<>();
     for (int i = 1; i <= 3000; i++) {
       RevisionRow row = row(key(random.nextInt(KEYS)), i);
-      map.put(row);
+      put(map, row);
       expected.put(row.key(), row);
       Bytes requested = key(random.nextInt(KEYS));
       assertThat(map.get(requested)).isSameAs(expected.get(requested));
@@ -57,10 +61,11 @@ class RowMapTest {
   void keepsOldVersionsAsTheyWereWhileTheWriterGoesOn() {
     SeededRandom random = new SeededRandom(2);
     TreeMap<Bytes, RevisionRow> now = new TreeMap<>();
-    Map<RowMap.Node, TreeMap<Bytes, RevisionRow>> versions = new java.util.IdentityHashMap<>();
+    Map<RowMap.Node<RevisionRow>, TreeMap<Bytes, RevisionRow>> versions =
+        new java.util.IdentityHashMap<>();
     for (int i = 1; i <= 2000; i++) {
       RevisionRow row = row(key(random.nextInt(KEYS)), i);
-      map.put(row);
+      put(map, row);
       now.put(row.key(), row);
       if (random.chance(50)) {
         versions.put(map.root(), new TreeMap<>(now));
@@ -75,9 +80,9 @@ class RowMapTest {
 
   @Test
   void doesNotChangeAVersionWhoseKeyIsOverwritten() {
-    map.put(row(key(1), 1));
-    RowMap.Node before = map.root();
-    map.put(row(key(1), 2));
+    put(map, row(key(1), 1));
+    RowMap.Node<RevisionRow> before = map.root();
+    put(map, row(key(1), 2));
     assertThat(RowMap.get(before, key(1)).main()).isEqualTo(1);
     assertThat(map.get(key(1)).main()).isEqualTo(2);
     assertThat(map.size()).isEqualTo(1);
@@ -87,12 +92,12 @@ class RowMapTest {
   void staysBalancedWhenKeysComeInOrder() throws ReflectiveOperationException {
     int keys = 1 << 12;
     for (int i = 0; i < keys; i++) {
-      map.put(row(key(i), i + 1));
+      put(map, row(key(i), i + 1));
     }
     assertThat(checkedHeight(map.root())).isBetween(12, 14);
-    RowMap down = new RowMap();
+    RowMap<RevisionRow> down = new RowMap<>();
     for (int i = keys - 1; i >= 0; i--) {
-      down.put(row(key(i), i + 1));
+      put(down, row(key(i), i + 1));
       if (i % 500 == 0) {
         down.root();
       }
@@ -104,7 +109,7 @@ class RowMapTest {
   void staysBalancedWhenKeysComeInAnyOrder() throws ReflectiveOperationException {
     SeededRandom random = new SeededRandom(3);
     for (int i = 0; i < 5000; i++) {
-      map.put(row(key(random.nextInt(90_000)), i + 1));
+      put(map, row(key(random.nextInt(90_000)), i + 1));
       if (random.chance(30)) {
         map.root();
       }
@@ -113,19 +118,20 @@ class RowMapTest {
   }
 
   /** The height of a version; asserts that the sides of each node differ by one at most. */
-  private static int checkedHeight(RowMap.Node node) throws ReflectiveOperationException {
+  private static int checkedHeight(RowMap.Node<?> node) throws ReflectiveOperationException {
     if (node == null) {
       return 0;
     }
-    int left = checkedHeight((RowMap.Node) field(node, "left"));
-    int right = checkedHeight((RowMap.Node) field(node, "right"));
+    int left = checkedHeight((RowMap.Node<?>) field(node, "left"));
+    int right = checkedHeight((RowMap.Node<?>) field(node, "right"));
     assertThat(Math.abs(left - right)).isLessThanOrEqualTo(1);
     int height = 1 + Math.max(left, right);
     assertThat(field(node, "height")).isEqualTo(height);
     return height;
   }
 
-  private static Object field(RowMap.Node node, String name) throws ReflectiveOperationException {
+  private static Object field(RowMap.Node<?> node, String name)
+      throws ReflectiveOperationException {
     var field = RowMap.Node.class.getDeclaredField(name);
     field.setAccessible(true);
     return field.get(node);
@@ -134,10 +140,10 @@ class RowMapTest {
   @Test
   void startsACursorAtTheFirstKeyThatIsNotBelow() {
     for (int i = 0; i < 100; i += 2) {
-      map.put(row(key(i), i + 1));
+      put(map, row(key(i), i + 1));
     }
     for (int i = 0; i < 100; i++) {
-      RevisionRow first = new RowMap.Cursor(map.root(), key(i)).row();
+      RevisionRow first = new RowMap.Cursor<>(map.root(), key(i)).row();
       int expected = i + i % 2;
       if (expected == 100) {
         assertThat(first).isNull();
@@ -149,7 +155,7 @@ class RowMapTest {
 
   @Test
   void cursorOfAnEmptyMapIsAtItsEnd() {
-    RowMap.Cursor cursor = new RowMap.Cursor(map.root(), Bytes.EMPTY);
+    RowMap.Cursor<RevisionRow> cursor = new RowMap.Cursor<>(map.root(), Bytes.EMPTY);
     assertThat(cursor.row()).isNull();
     cursor.advance();
     assertThat(cursor.row()).isNull();

@@ -99,15 +99,11 @@ class AlarmChangeTest {
   /** Writes the alarms to disk and reads them back. */
   private void restart() {
     Memtable memtable = machine.switchMemtable();
-    memtable
-        .changes(SystemTable.ALARM)
-        .forEach((key, value) -> {
-          if (value == null) {
-            disk.alarms.remove(key);
-          } else {
-            disk.alarms.put(key, value);
-          }
-        });
+    memtable.forEachChange(row -> {
+      if (row.table() == SystemTable.ALARM) {
+        disk.alarms.compute(row.key(), (_, _) -> row.value());
+      }
+    });
     machine = open();
   }
 

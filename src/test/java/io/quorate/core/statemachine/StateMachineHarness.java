@@ -131,10 +131,8 @@ final class StateMachineHarness implements AutoCloseable {
 
   List<String> keysOf(long lease) {
     try (DiskView view = disk.openView()) {
-      machine.beginBatch(view);
       List<Bytes> keys = new ArrayList<>();
-      machine.forEachKeyOfLease(lease, keys::add);
-      machine.endBatch();
+      AttachedKeys.forEach(new StoreView(machine.memtables(), view), lease, keys::add);
       return keys.stream().sorted().map(Bytes::utf8).toList();
     }
   }

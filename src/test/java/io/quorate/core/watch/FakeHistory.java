@@ -44,13 +44,19 @@ public final class FakeHistory {
     return change;
   }
 
+  static RevisionEvents withoutPrevious(RevisionEvents change) {
+    List<Event> bare = change.events().stream().map(event -> new Event(event.kv(), null)).toList();
+    return new RevisionEvents(change.revision(), bare);
+  }
+
   public HistorySlice read(HistoryRead request) {
     HistoryRead.Events read = (HistoryRead.Events) request;
     if (read.fromRevision() < compacted) {
       return new HistorySlice.Compacted(compacted);
     }
     List<RevisionEvents> slice = new ArrayList<>();
-    Predicate<Bytes> needsPrevious = read.needsPrevious();
+    Predicate<Bytes> needsPrevious = HistoryRead.Events.anyOf(read.previousOf());
+    Predicate<Bytes> isNeeded = HistoryRead.Events.anyOf(read.keysOf());
     long bytes = 0;
     long next = read.fromRevision();
     while (next < read.toRevision() && bytes < read.bytesMax()) {
@@ -62,7 +68,10 @@ public final class FakeHistory {
       }
       RevisionEvents change = new RevisionEvents(next, events);
       revisionsRead++;
-      slice.add(change);
+      events = events.stream().filter(event -> isNeeded.test(event.kv().key())).toList();
+      if (!events.isEmpty()) {
+        slice.add(new RevisionEvents(next, events));
+      }
       bytes += change.sizeBytes();
       next++;
     }

@@ -107,7 +107,11 @@ class WatchHubModelTest {
       for (int i = random.nextInt(4); i >= 0; i--) {
         changes.add(change());
       }
-      hub.onApplied(changes);
+      if (hub.wantsPrevious() ? random.nextInt(10) > 0 : random.nextBoolean()) {
+        hub.onApplied(changes);
+      } else {
+        hub.onAppliedWithoutPrevious(changes.stream().map(FakeHistory::withoutPrevious).toList());
+      }
     }
 
     private RevisionEvents change() {

@@ -270,7 +270,6 @@ class WatchHubTest {
     assertThat(out.take()).containsExactly("created 0 @0", "created 1 @0");
     hub.onWritable(1);
     history.settle(hub);
-    hub.requestProgress(1);
     assertThat(out.seen).hasSize(10);
     assertThat(out.take()).endsWith("progress -1 @10");
   }
@@ -389,6 +388,45 @@ class WatchHubTest {
     hub.onHistoryFailed(read);
     history.settle(hub);
     assertThat(out.take()).containsExactly("created 0 @1", "events 0 @1 +a@1");
+  }
+
+  @Test
+  void aRequestForProgressWaitsUntilTheStreamHasCaughtUpAndHasRoom() {
+    open();
+    apply("a");
+    watch(key("a"), 1);
+    hub.requestProgress(1);
+    hub.requestProgress(1);
+    history.settle(hub);
+    assertThat(out.take()).containsExactly("created 0 @1", "events 0 @1 +a@1", "progress -1 @1");
+    out.room = 0;
+    hub.requestProgress(1);
+    apply("b");
+    assertThat(out.take()).isEmpty();
+    out.makeRoom(1000, hub, 1);
+    history.settle(hub);
+    assertThat(out.take()).containsExactly("progress -1 @2");
+  }
+
+  @Test
+  void aNewWatchReadsThePreviousPairsThatNobodyHadWanted() {
+    open();
+    apply("a");
+    assertThat(hub.wantsPrevious()).isFalse();
+    hub.onAppliedWithoutPrevious(List.of(FakeHistory.withoutPrevious(history.change("a"))));
+    WatchRequest.Options previous = new WatchRequest.Options(false, false, true, false, false);
+    hub.create(1, new WatchRequest(0, key("a"), 2, previous));
+    assertThat(hub.wantsPrevious()).isTrue();
+    history.settle(hub);
+    hub.onAppliedWithoutPrevious(List.of(FakeHistory.withoutPrevious(history.change("a"))));
+    history.settle(hub);
+    assertThat(out.deliveries)
+        .filteredOn(Delivery.Events.class::isInstance)
+        .flatExtracting(sent -> ((Delivery.Events) sent).events())
+        .extracting(event -> event.prevKv().modRevision())
+        .containsExactly(1L, 2L);
+    hub.cancel(1, 0);
+    assertThat(hub.wantsPrevious()).isFalse();
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.quorate.core.mvcc.KeyValueHash;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteLimits;
+import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
@@ -147,7 +148,8 @@ class EtcdDataDirTest {
       machine.beginBatch(disk);
       assertThat(machine.leases()).extracting(ReplicatedLease::ttl).containsExactly(3600L);
       List<Bytes> keys = new ArrayList<>();
-      machine.forEachKeyOfLease(machine.leases().get(0).id(), keys::add);
+      AttachedKeys.forEach(
+          new StoreView(machine.memtables(), disk), machine.leases().get(0).id(), keys::add);
       assertThat(keys).containsExactly(Bytes.utf8("l1"), Bytes.utf8("l2"));
       assertThat(machine.auth().isEnabled()).isTrue();
       assertThat(machine.auth().users()).extracting(User::name).containsExactly("ann", "root");

@@ -14,6 +14,7 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.statemachine.Alarm;
+import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
@@ -111,7 +112,7 @@ class EtcdSnapshotTest {
       long attached =
           machine.leases().stream().filter(lease -> lease.ttl() == 3600).findFirst().get().id();
       SortedSet<Bytes> keysOfLease = new TreeSet<>();
-      machine.forEachKeyOfLease(attached, keysOfLease::add);
+      AttachedKeys.forEach(new StoreView(machine.memtables(), disk), attached, keysOfLease::add);
       assertThat(keysOfLease).containsExactly(Bytes.utf8("k3"), Bytes.utf8("leased"));
       assertThat(machine.alarms()).extracting(Alarm::type).containsExactly(Alarm.Type.NOSPACE);
       assertThat(machine.alarmsByQuota()).isEmpty();

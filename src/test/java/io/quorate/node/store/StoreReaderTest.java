@@ -242,7 +242,13 @@ class StoreReaderTest {
     if (from <= revision) {
       EventReader.Slice slice =
           EventReader.read(
-              view, view.compacted(), from, revision, Long.MAX_VALUE, Long.MAX_VALUE, key -> true);
+              view,
+              view.compacted(),
+              from,
+              revision,
+              Long.MAX_VALUE,
+              Long.MAX_VALUE,
+              new EventReader.Wanted(_ -> true, _ -> true));
       long writes = (revision - from + 1) * (KEYS + 1);
       assertThat(slice.events()).hasSize((int) writes);
       assertThat(slice.next()).isEqualTo(revision + 1);

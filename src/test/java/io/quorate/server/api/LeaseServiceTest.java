@@ -45,7 +45,6 @@ import io.quorate.server.api.common.HeapGuard;
 import io.quorate.server.api.common.QuotaGuard;
 import io.quorate.server.api.common.ResponseHeaderCodec;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,16 +81,25 @@ class LeaseServiceTest {
   private final Map<String, UnaryHandler> handlers = new HashMap<>();
 
   /** The port to the other parts of the member: it applies proposals immediately. */
-  private final class Port implements LeasePort {
+  private final class Port implements LeasePort, LeasePort.Keys {
     @Override
-    public CompletionStage<Void> checkKeys(long id, Consumer<Bytes> check) {
-      return CompletableFuture.runAsync(() -> firstKeys.forEach(check), Runnable::run)
-          .thenCompose(done -> keys(id))
-          .thenAccept(attached -> attached.forEach(check));
+    public Keys keys() {
+      return this;
     }
 
-    /** Further keys of every lease, which a check reaches without waiting for its scan. */
-    volatile List<Bytes> firstKeys = List.of();
+    @Override
+    public CompletionStage<Boolean> checkIfFew(long id, Consumer<Bytes> check) {
+      return hasManyKeys
+          ? CompletableFuture.completedFuture(false)
+          : check(List.of(id), check).thenApply(_ -> true);
+    }
+
+    @Override
+    public CompletionStage<Void> check(List<Long> ids, Consumer<Bytes> check) {
+      return list(ids.getFirst()).thenAccept(attached -> attached.forEach(check));
+    }
+
+    volatile boolean hasManyKeys;
 
     final Set<Long> leases = new ConcurrentSkipListSet<>();
     final List<StateMachineCommand> proposed = new CopyOnWriteArrayList<>();
@@ -184,7 +192,7 @@ class LeaseServiceTest {
     }
 
     @Override
-    public CompletionStage<List<Bytes>> keys(long id) {
+    public CompletionStage<List<Bytes>> list(long id) {
       scans.add(id);
       return scanned.thenApply(done -> List.of(Bytes.utf8("a"), Bytes.utf8("b")));
     }
@@ -238,7 +246,6 @@ class LeaseServiceTest {
                 clients,
                 new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false, Runnable::run),
                 () -> -5,
-                new CallQueue(Runnable::run, LeaseService.QUICK_CHECKS_MAX),
                 new CallQueue(Runnable::run),
                 new CallQueue(Runnable::run)),
             HeapGuard.leases(
@@ -422,7 +429,7 @@ class LeaseServiceTest {
   @Test
   void connectionsTakeTurnsToCheckTheKeysOfTheirLeases() throws Exception {
     serve(TestClients.writing("a"));
-    port.firstKeys = Collections.nCopies(LeaseService.QUICK_KEYS_MAX + 1, Bytes.utf8("a"));
+    port.hasManyKeys = true;
     port.scanned = new CompletableFuture<>();
     RequestContext greedy = TestClients.context();
     for (long id : new long[] {1, 1, 1, 1, 1, 2}) {
@@ -459,7 +466,7 @@ class LeaseServiceTest {
     RequestContext context = RequestContext.of(CONTEXT.path(), Map.of(), CONTEXT.peer(), client);
     CompletionStage<List<Bytes>> keys =
         new CallQueue(Runnable::run)
-            .take(TestCalls.unary(context, new Reply()), () -> port.keys(7));
+            .take(TestCalls.unary(context, new Reply()), () -> port.list(7));
     assertThat(keys).isCompletedExceptionally();
     assertThat(port.scans).isEmpty();
   }
@@ -475,7 +482,7 @@ class LeaseServiceTest {
   @Test
   void aKeyBeyondTheQuickCheckNeedsPermissionToo() throws Exception {
     serve(TestClients.writing("a"));
-    port.firstKeys = Collections.nCopies(LeaseService.QUICK_KEYS_MAX + 1, Bytes.utf8("a"));
+    port.hasManyKeys = true;
     keepAlive.open(TestClients.context(), out).onMessage(renewal(7));
     await().until(out::isClosed);
     assertThat(out.status()).isEqualTo("permission_denied etcdserver: permission denied");

@@ -187,10 +187,16 @@ public final class InvariantChecker {
     model.checkRefusal(effect, outcome);
     List<EventHistory.Change> changes =
         outcome.events().stream().map(EventHistory.Change::of).toList();
+    List<EventHistory.Change> expected =
+        outcome.written().hasPrevious()
+            ? effect.changes()
+            : effect.changes().stream()
+                .map(each -> new EventHistory.Change(each.kv(), null))
+                .toList();
     check(
         // Only watches see the events of a large revision.
         outcome.written().rows() == effect.changes().size()
-            && (outcome.written().isLarge() || changes.equals(effect.changes())),
+            && (outcome.written().isLarge() || changes.equals(expected)),
         "entry %d has other events than the model:%n%s%ninstead of %s",
         outcome.index(),
         changes,

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -73,7 +74,8 @@ class WatchServiceTest {
                     history.revision(),
                     history.compacted,
                     () -> System.nanoTime() - start,
-                    bound -> bound / 2),
+                    bound -> bound / 2,
+                    new AtomicBoolean()),
                 read ->
                     failures.getAndDecrement() > 0
                         ? CompletableFuture.failedFuture(new IOException("disk is slow"))
@@ -99,7 +101,7 @@ class WatchServiceTest {
   }
 
   private void apply(String... keys) {
-    actor.tell(new WatchActor.Applied(List.of(history.change(keys)), () -> {}));
+    actor.tell(new WatchActor.Applied(List.of(history.change(keys)), true, () -> {}));
   }
 
   private List<WatchResponse> responses() {
@@ -276,7 +278,7 @@ class WatchServiceTest {
       for (int j = 0; j < 100; j++) {
         changes.add(history.change("a"));
       }
-      actor.tell(new WatchActor.Applied(changes, () -> {}));
+      actor.tell(new WatchActor.Applied(changes, true, () -> {}));
     }
     await().until(() -> stats().slow() == 1);
     assertThat(out.paused).isTrue();
