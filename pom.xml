@@ -733,6 +733,7 @@
                   <excludes>
                     <exclude>%regex[io.quorate.proto.*[^A-Za-z0-9_$](KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal|Inspect)(HandlerFactory)?([$].*)?[.]class]</exclude>
                     <exclude>io/quorate/proto/StrictRequest.class</exclude>
+                    <exclude>io/quorate/proto/files/**</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -2,7 +2,6 @@ package io.quorate.node.commands;
 
 import static io.quorate.node.commands.ProtoBytes.bytes;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -15,37 +14,10 @@ import io.quorate.proto.etcd.AuthRoleRevokePermissionRequest;
 import io.quorate.proto.etcd.AuthUserDeleteRequest;
 import io.quorate.proto.etcd.AuthUserGrantRoleRequest;
 import io.quorate.proto.etcd.AuthUserRevokeRoleRequest;
-import java.nio.ByteBuffer;
 import java.util.Base64;
-import java.util.Map;
 
 /** The conversion of requests to the Auth service into changes. */
 public final class AuthRequests {
-  /** Reads a request. */
-  public interface Parser {
-    /** The change that {@code request} asks for. */
-    AuthChange parse(ByteBuffer request) throws InvalidProtocolBufferException;
-  }
-
-  /** The changes without passwords, by method. */
-  public static final Map<String, Parser> CHANGES =
-      Map.ofEntries(
-          Map.entry("AuthEnable", request -> new AuthChange.Enable()),
-          Map.entry("AuthDisable", request -> new AuthChange.Disable()),
-          Map.entry("UserDelete", request -> change(AuthUserDeleteRequest.parseFrom(request))),
-          Map.entry(
-              "UserGrantRole", request -> change(AuthUserGrantRoleRequest.parseFrom(request))),
-          Map.entry(
-              "UserRevokeRole", request -> change(AuthUserRevokeRoleRequest.parseFrom(request))),
-          Map.entry("RoleAdd", request -> change(AuthRoleAddRequest.parseFrom(request))),
-          Map.entry("RoleDelete", request -> change(AuthRoleDeleteRequest.parseFrom(request))),
-          Map.entry(
-              "RoleGrantPermission",
-              request -> change(AuthRoleGrantPermissionRequest.parseFrom(request))),
-          Map.entry(
-              "RoleRevokePermission",
-              request -> change(AuthRoleRevokePermissionRequest.parseFrom(request))));
-
   private AuthRequests() {}
 
   /** What etcd says when a user without a password gets one or logs in with one. */

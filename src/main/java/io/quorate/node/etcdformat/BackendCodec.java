@@ -3,8 +3,8 @@ package io.quorate.node.etcdformat;
 import static io.quorate.node.commands.ProtoBytes.bytes;
 import static io.quorate.node.commands.ProtoBytes.string;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
 import io.quorate.core.auth.Permission;
@@ -16,8 +16,9 @@ import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.UserAddOptions;
-import java.util.ArrayList;
-import java.util.List;
+import io.quorate.proto.files.StoredLease;
+import io.quorate.proto.files.StoredRole;
+import io.quorate.proto.files.StoredUser;
 
 /**
  * Decodes and encodes the values in the buckets of etcd's store; see server/storage/schema. A
@@ -46,29 +47,14 @@ final class BackendCodec {
 
   /** A lease in bucket {@code lease}. */
   static ReplicatedLease lease(Bytes value) throws InvalidProtocolBufferException {
-    long id = 0;
-    long ttl = 0;
-    long remaining = 0;
-    Fields fields = new Fields(value);
-    while (fields.next()) {
-      switch (fields.number()) {
-        case 1 -> id = fields.varint();
-        case 2 -> ttl = fields.varint();
-        case 3 -> remaining = fields.varint();
-        default -> fields.skip();
-      }
-    }
-    return new ReplicatedLease(id, ttl, remaining);
+    StoredLease lease = StoredLease.parseFrom(value.unsafeArray());
+    return new ReplicatedLease(lease.getId(), lease.getTtl(), lease.getRemainingTtl());
   }
 
   /** Omits the checkpoint: by default etcd never clears one, and renews a lease only that far. */
   static Bytes encode(ReplicatedLease lease) {
-    return new ByteWriter(32)
-        .put(0x08)
-        .putVarLong(lease.id())
-        .put(0x10)
-        .putVarLong(lease.ttl())
-        .toBytes();
+    StoredLease.Builder stored = StoredLease.newBuilder().setId(lease.id()).setTtl(lease.ttl());
+    return bytes(stored.build().toByteString());
   }
 
   /** An alarm, which is a key in bucket {@code alarm}. */
@@ -89,74 +75,45 @@ final class BackendCodec {
 
   /** A user in bucket {@code authUsers}. */
   static User user(Bytes value) throws InvalidProtocolBufferException {
-    String name = "";
-    Bytes hash = Bytes.EMPTY;
-    boolean noPassword = false;
-    List<String> roles = new ArrayList<>();
-    Fields fields = new Fields(value);
-    while (fields.next()) {
-      switch (fields.number()) {
-        case 1 -> name = name(fields.bytes());
-        case 2 -> hash = fields.bytes();
-        case 3 -> roles.add(name(fields.bytes()));
-        case 4 -> noPassword = noPassword(fields.bytes());
-        default -> fields.skip();
-      }
-    }
-    roles.sort(null);
-    return new User(name, new User.Password(hash, noPassword), roles);
+    StoredUser user = StoredUser.parseFrom(value.unsafeArray());
+    return new User(
+        name(user.getName()),
+        new User.Password(bytes(user.getPasswordHash()), user.getOptions().getNoPassword()),
+        user.getRolesList().stream().map(BackendCodec::name).sorted().toList());
   }
 
   static Bytes encode(User user) {
-    ByteWriter out = new ByteWriter(128).put(0x0a).putText(user.name());
-    if (!user.password().hash().isEmpty()) {
-      out.put(0x12).putBytes(user.password().hash());
-    }
+    StoredUser.Builder stored =
+        StoredUser.newBuilder()
+            .setName(ByteString.copyFromUtf8(user.name()))
+            .setPasswordHash(string(user.password().hash()))
+            .setOptions(UserAddOptions.newBuilder().setNoPassword(user.password().disabled()));
     // etcd finds a role by a binary search of the bytes.
-    user.roles().stream().map(Bytes::utf8).sorted().forEach(role -> out.put(0x1a).putBytes(role));
-    UserAddOptions options =
-        UserAddOptions.newBuilder().setNoPassword(user.password().disabled()).build();
-    return out.put(0x22).putBytes(bytes(options.toByteString())).toBytes();
-  }
-
-  private static boolean noPassword(Bytes options) throws InvalidProtocolBufferException {
-    return UserAddOptions.parseFrom(options.unsafeArray()).getNoPassword();
+    user.roles().stream().map(Bytes::utf8).sorted().forEach(role -> stored.addRoles(string(role)));
+    return bytes(stored.build().toByteString());
   }
 
   /** A role in bucket {@code authRoles}. */
   static Role role(Bytes value) throws InvalidProtocolBufferException {
-    String name = "";
-    List<Permission> permissions = new ArrayList<>();
-    Fields fields = new Fields(value);
-    while (fields.next()) {
-      switch (fields.number()) {
-        case 1 -> name = name(fields.bytes());
-        case 2 -> permissions.add(permission(fields.bytes()));
-        default -> fields.skip();
-      }
-    }
-    return new Role(name, permissions);
+    StoredRole role = StoredRole.parseFrom(value.unsafeArray());
+    return new Role(
+        name(role.getName()),
+        role.getPermissionsList().stream().map(BackendCodec::permission).toList());
   }
 
   static Bytes encode(Role role) {
-    ByteWriter out = new ByteWriter(128).put(0x0a).putText(role.name());
+    StoredRole.Builder stored = StoredRole.newBuilder();
     for (Permission permission : role.permissions()) {
-      out.put(0x12)
-          .putBytes(
-              bytes(
-                  io.quorate.proto.etcd.Permission.newBuilder()
-                      .setPermTypeValue(permission.type().code())
-                      .setKey(string(permission.key()))
-                      .setRangeEnd(string(permission.rangeEnd()))
-                      .build()
-                      .toByteString()));
+      stored
+          .addPermissionsBuilder()
+          .setPermTypeValue(permission.type().code())
+          .setKey(string(permission.key()))
+          .setRangeEnd(string(permission.rangeEnd()));
     }
-    return out.toBytes();
+    return bytes(stored.setName(ByteString.copyFromUtf8(role.name())).build().toByteString());
   }
 
-  private static Permission permission(Bytes value) throws InvalidProtocolBufferException {
-    io.quorate.proto.etcd.Permission permission =
-        io.quorate.proto.etcd.Permission.parseFrom(value.unsafeArray());
+  private static Permission permission(io.quorate.proto.etcd.Permission permission) {
     return new Permission(
         CodedEnum.ofCode(Permission.Type.values(), permission.getPermTypeValue()),
         bytes(permission.getKey()),
@@ -164,12 +121,11 @@ final class BackendCodec {
   }
 
   /** Up to 3.6 etcd stores any bytes as a name. Decoding would rename such users, or merge them. */
-  private static String name(Bytes name) {
-    String text = name.utf8();
-    if (!Bytes.utf8(text).equals(name)) {
+  private static String name(ByteString name) {
+    if (!name.isValidUtf8()) {
       throw new IllegalArgumentException(
-          "the name of user or role " + name + " is not UTF-8: delete it in etcd");
+          "the name of user or role " + bytes(name) + " is not UTF-8: delete it in etcd");
     }
-    return text;
+    return name.toStringUtf8();
   }
 }

@@ -1,6 +1,14 @@
 package io.quorate.node.etcdformat;
 
+import static io.quorate.node.commands.ProtoBytes.bytes;
+
+import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.proto.files.WalEntry;
+import io.quorate.proto.files.WalMemberChange;
+import io.quorate.proto.files.WalOwner;
+import io.quorate.proto.files.WalSnapshot;
+import io.quorate.proto.files.WalState;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -32,32 +40,20 @@ final class EtcdLog implements AutoCloseable {
    * @param normal whether it is a request, and not a change of members
    */
   record Entry(long term, long index, boolean normal, Bytes data) {
-    static Entry decode(Bytes message) throws IOException {
-      long type = 0;
-      long term = 0;
-      long index = 0;
-      Bytes data = Bytes.EMPTY;
-      Fields fields = new Fields(message);
-      while (fields.next()) {
-        switch (fields.number()) {
-          case 1 -> type = fields.varint();
-          case 2 -> term = fields.varint();
-          case 3 -> index = fields.varint();
-          case 4 -> data = fields.bytes();
-          default -> fields.skip();
-        }
-      }
-      return new Entry(term, index, type == NORMAL, data);
+    static Entry decode(ByteString message) throws IOException {
+      WalEntry entry = WalEntry.parseFrom(message);
+      return new Entry(
+          entry.getTerm(), entry.getIndex(), entry.getType() == NORMAL, bytes(entry.getData()));
     }
   }
 
   /**
    * What the entries after a snapshot do to the v2 store.
    *
-   * @param memberChanges the data of the membership changes, in order
+   * @param memberChanges the membership changes, in order
    * @param writesV2Key whether an entry, applied or not, writes a key of the v2 API
    */
-  record Suffix(List<Bytes> memberChanges, boolean writesV2Key) {}
+  record Suffix(List<WalMemberChange> memberChanges, boolean writesV2Key) {}
 
   /** Receives entries. */
   interface Sink {
@@ -152,25 +148,27 @@ final class EtcdLog implements AutoCloseable {
       while (records.next()) {
         switch (records.type()) {
           case WalReader.METADATA -> {
-            member = Fields.varint(records.data(), 1);
-            cluster = Fields.varint(records.data(), 2);
+            WalOwner owner = WalOwner.parseFrom(records.data());
+            member = owner.getMember();
+            cluster = owner.getCluster();
           }
           case WalReader.STATE -> {
-            term = Fields.varint(records.data(), 1);
-            committed = Fields.varint(records.data(), 3);
+            WalState state = WalState.parseFrom(records.data());
+            term = state.getTerm();
+            committed = state.getCommit();
           }
           case WalReader.ENTRY -> add(Entry.decode(records.data()), ordinal++);
-          case WalReader.SNAPSHOT ->
-              addSnapshot(Fields.varint(records.data(), 1), Fields.varint(records.data(), 2));
+          case WalReader.SNAPSHOT -> addSnapshot(WalSnapshot.parseFrom(records.data()));
           default -> {}
         }
       }
     }
   }
 
-  private void addSnapshot(long index, long ofTerm) {
+  private void addSnapshot(WalSnapshot snapshot) {
+    long index = snapshot.getIndex();
     if (index == applied) {
-      appliedTerm = ofTerm;
+      appliedTerm = snapshot.getTerm();
       hasSnapshotOfStore = true;
     }
     if (index > applied) {
@@ -263,17 +261,17 @@ final class EtcdLog implements AutoCloseable {
     List<Path> older = filesAfter(tail.resolveSibling(""), index);
     older.removeIf(file -> file.compareTo(tail) >= 0);
     older.add(tail);
-    TreeMap<Long, Bytes> changes = new TreeMap<>();
+    TreeMap<Long, WalMemberChange> changes = new TreeMap<>();
     boolean isNamed = index == 0;
     boolean writesV2Key = false;
     long end = index;
     try (WalReader records = new WalReader(older, last)) {
       while (records.next()) {
-        Bytes data = records.data();
         if (records.type() == WalReader.SNAPSHOT) {
-          isNamed |= Fields.varint(data, 1) == index && Fields.varint(data, 2) == ofTerm;
+          WalSnapshot named = WalSnapshot.parseFrom(records.data());
+          isNamed |= named.getIndex() == index && named.getTerm() == ofTerm;
         } else if (records.type() == WalReader.ENTRY) {
-          Entry entry = Entry.decode(data);
+          Entry entry = Entry.decode(records.data());
           if (entry.index() > end + 1) {
             return Optional.empty();
           }
@@ -282,7 +280,7 @@ final class EtcdLog implements AutoCloseable {
           if (entry.index() > index && entry.normal()) {
             writesV2Key |= LegacyRequest.writesKey(entry.data());
           } else if (entry.index() > index && entry.index() <= to) {
-            changes.put(entry.index(), entry.data());
+            changes.put(entry.index(), WalMemberChange.parseFrom(entry.data().unsafeArray()));
           }
         }
       }

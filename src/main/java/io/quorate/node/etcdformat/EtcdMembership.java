@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.etcdformat.bbolt.BoltFile;
+import io.quorate.proto.files.WalMemberChange;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,13 +27,6 @@ import tools.jackson.databind.JsonNode;
 final class EtcdMembership {
   private static final int REMOVE = 1;
   private static final int UPDATE = 2;
-
-  /** Raft's {@code ConfChange}, whose context is a member in JSON. */
-  private record Change(long type, long id, Bytes context) {
-    static Change decode(Bytes entry) throws IOException {
-      return new Change(Fields.varint(entry, 2), Fields.varint(entry, 3), Fields.bytes(entry, 4));
-    }
-  }
 
   private final SortedMap<Long, ClusterMember> members =
       new TreeMap<>(Comparator.comparing(MemberIdentity::hex));
@@ -78,30 +72,30 @@ final class EtcdMembership {
       found.put(id(dir.getKey()), EtcdJson.parse(attributes));
     }
     snapshot.v2Directory("0", "removed_members").propertyNames().forEach(found::markRemoved);
-    for (Bytes entry : snapshot.suffix().memberChanges()) {
-      found.apply(Change.decode(entry), backend);
+    for (WalMemberChange change : snapshot.suffix().memberChanges()) {
+      found.apply(change, backend);
     }
     return found;
   }
 
   /** Applies {@code change} unless etcd rejected it, which the WAL does not record. */
-  private void apply(Change change, EtcdMembership backend) throws IOException {
-    long id = change.id();
+  private void apply(WalMemberChange change, EtcdMembership backend) throws IOException {
+    long id = change.getId();
     ClusterMember present = members.get(id);
-    if (change.type() == REMOVE) {
+    if (change.getType() == REMOVE) {
       if (members.remove(id) != null) {
         removed.add(id);
       }
       return;
     }
-    JsonNode context = EtcdJson.parse(change.context().utf8());
+    JsonNode context = EtcdJson.parse(change.getContext().toStringUtf8());
     List<String> urls = EtcdJson.peerUrls(context);
     boolean areUrlsFree =
         members.values().stream()
             .allMatch(other -> other.id() == id || Collections.disjoint(other.peerUrls(), urls));
     if (context.path("isPromote").asBoolean(false)) {
       setLearner(id, false);
-    } else if (change.type() == UPDATE) {
+    } else if (change.getType() == UPDATE) {
       if (present != null && areUrlsFree) {
         put(id, urls, present.learner());
       }
@@ -114,15 +108,14 @@ final class EtcdMembership {
   }
 
   /** Whether the members can be those of the Raft configuration, whichever changes succeeded. */
-  private boolean agreesWithRaft(RaftSnapshot snapshot) throws IOException {
+  private boolean agreesWithRaft(RaftSnapshot snapshot) {
     Set<Long> certain = new HashSet<>(snapshot.nodes());
     Set<Long> possible = new HashSet<>(snapshot.nodes());
-    for (Bytes entry : snapshot.suffix().memberChanges()) {
-      Change change = Change.decode(entry);
-      if (change.type() == REMOVE) {
-        certain.remove(change.id());
-      } else if (change.type() != UPDATE) {
-        possible.add(change.id());
+    for (WalMemberChange change : snapshot.suffix().memberChanges()) {
+      if (change.getType() == REMOVE) {
+        certain.remove(change.getId());
+      } else if (change.getType() != UPDATE) {
+        possible.add(change.getId());
       }
     }
     return members.keySet().containsAll(certain) && possible.containsAll(members.keySet());

@@ -2,6 +2,7 @@ package io.quorate.node.etcdformat;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.base.Bytes;
+import io.quorate.proto.files.WalV2Request;
 
 /** Requests in the log of etcd 3.5 and older that changed its store of version 2. */
 final class LegacyRequest {
@@ -22,20 +23,11 @@ final class LegacyRequest {
   }
 
   private static String methodAndPath(Bytes entry) {
-    String method = "";
-    String path = "";
     try {
-      Fields fields = new Fields(entry);
-      while (fields.next()) {
-        switch (fields.number()) {
-          case 2 -> method = fields.bytes().utf8();
-          case 3 -> path = fields.bytes().utf8();
-          default -> fields.skip();
-        }
-      }
+      WalV2Request request = WalV2Request.parseFrom(entry.unsafeArray());
+      return request.getMethod().toStringUtf8() + " " + request.getPath().toStringUtf8();
     } catch (InvalidProtocolBufferException e) {
       return "";
     }
-    return method + " " + path;
   }
 }

@@ -1,6 +1,6 @@
 package io.quorate.node.etcdformat;
 
-import io.quorate.base.Bytes;
+import io.quorate.proto.files.SnapFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,20 +62,16 @@ record RaftSnapshot(JsonNode v2Root, Set<Long> nodes, EtcdLog.Suffix suffix) {
     if (Files.size(file) > BYTES_MAX) {
       return Optional.of(empty(new EtcdLog.Suffix(List.of(), /* writesV2Key= */ true)));
     }
-    Bytes wrapper = Bytes.wrap(Files.readAllBytes(file));
+    byte[] stored = Files.readAllBytes(file);
     try {
-      Bytes snapshot = Fields.bytes(wrapper, 2);
-      if (snapshot.isEmpty() || SeededCrc.update(0, snapshot) != (int) Fields.varint(wrapper, 1)) {
+      SnapFile snap = SnapFile.parseFrom(stored);
+      if (snap.getContent().isEmpty() || SeededCrc.update(0, snap.getContent()) != snap.getCrc()) {
         return Optional.empty();
       }
-      Set<Long> nodes = new HashSet<>();
-      for (Fields state = new Fields(Fields.bytes(Fields.bytes(snapshot, 2), 1)); state.next(); ) {
-        switch (state.number()) {
-          case 1, 2 -> nodes.add(state.varint());
-          default -> state.skip();
-        }
-      }
-      JsonNode root = EtcdJson.parse(Fields.bytes(snapshot, 1).utf8()).path("Root");
+      SnapFile.Content content = SnapFile.Content.parseFrom(snap.getContent());
+      Set<Long> nodes = new HashSet<>(content.getMetadata().getMembers().getVotersList());
+      nodes.addAll(content.getMetadata().getMembers().getLearnersList());
+      JsonNode root = EtcdJson.parse(content.getV2Store().toStringUtf8()).path("Root");
       return Optional.of(new RaftSnapshot(root, nodes, suffix));
     } catch (IOException damaged) {
       return Optional.empty();

@@ -1,6 +1,6 @@
 package io.quorate.node.etcdformat;
 
-import io.quorate.base.Bytes;
+import com.google.protobuf.ByteString;
 
 /**
  * CRC-32C that continues from any checksum, which that of the JDK cannot. The log of etcd needs it:
@@ -23,10 +23,10 @@ final class SeededCrc {
   private SeededCrc() {}
 
   /** The checksum of what {@code crc} is the checksum of, followed by {@code data}. */
-  static int update(int crc, Bytes data) {
+  static int update(int crc, ByteString data) {
     int state = ~crc;
-    for (byte next : data.unsafeArray()) {
-      state = TABLE[(state ^ next) & 0xff] ^ state >>> Byte.SIZE;
+    for (int i = 0; i < data.size(); i++) {
+      state = TABLE[(state ^ data.byteAt(i)) & 0xff] ^ state >>> Byte.SIZE;
     }
     return ~state;
   }

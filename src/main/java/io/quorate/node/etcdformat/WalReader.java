@@ -1,8 +1,9 @@
 package io.quorate.node.etcdformat;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.quorate.base.Bytes;
 import io.quorate.platform.log.Progress;
+import io.quorate.proto.files.WalRecord;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -25,10 +26,9 @@ import java.util.List;
  * <pre>
  * file     record, record, ...
  * record   length (7) | 0x80 and the number of padding bytes, or 0 (1) | message | padding
- * message  type = 1 | CRC-32C of all data since the beginning of the log = 2 | data = 3
  * </pre>
  *
- * Numbers are little-endian; the message is one of protobuf.
+ * Numbers are little-endian; the message is a {@link WalRecord}.
  */
 final class WalReader implements AutoCloseable {
   static final int METADATA = 1;
@@ -53,8 +53,7 @@ final class WalReader implements AutoCloseable {
   private long size;
   private long position;
   private int checksum;
-  private int type;
-  private Bytes data = Bytes.EMPTY;
+  private WalRecord record = WalRecord.getDefaultInstance();
 
   /**
    * A reader of {@code files}, of which there is at least one.
@@ -97,7 +96,7 @@ final class WalReader implements AutoCloseable {
       return end("a record extends beyond its end", true);
     }
     byte[] whole = in.readNBytes((int) total);
-    if (!isValid(Bytes.wrap(whole).slice(0, whole.length - padding))) {
+    if (!isValid(whole, whole.length - padding)) {
       return end("the checksum of a record is wrong", isTorn(whole));
     }
     position += total;
@@ -129,43 +128,29 @@ final class WalReader implements AutoCloseable {
         : ByteBuffer.wrap(length).order(ByteOrder.LITTLE_ENDIAN).getLong();
   }
 
-  private boolean isValid(Bytes message) {
+  private boolean isValid(byte[] message, int length) {
     try {
-      return decode(message);
+      record = WalRecord.parser().parseFrom(message, 0, length);
     } catch (InvalidProtocolBufferException e) {
       return false;
     }
-  }
-
-  private boolean decode(Bytes message) throws InvalidProtocolBufferException {
-    type = 0;
-    data = Bytes.EMPTY;
-    int expected = 0;
-    Fields fields = new Fields(message);
-    while (fields.next()) {
-      switch (fields.number()) {
-        case 1 -> type = (int) fields.varint();
-        case 2 -> expected = (int) fields.varint();
-        case 3 -> data = fields.bytes();
-        default -> fields.skip();
-      }
-    }
-    if (type == CHECKSUM) {
+    int expected = record.getCrc();
+    if (type() == CHECKSUM) {
       // The first file may follow deleted ones.
       boolean follows = checksum == 0 || checksum == expected;
       checksum = expected;
       return follows;
     }
-    checksum = SeededCrc.update(checksum, data);
+    checksum = SeededCrc.update(checksum, data());
     return checksum == expected;
   }
 
   /** Whether a whole sector of a record is zero, so that it was never completely written. */
-  private boolean isTorn(byte[] record) {
+  private boolean isTorn(byte[] whole) {
     int zeros = 0;
-    for (int i = 0; i < record.length; i++) {
-      zeros = record[i] == 0 ? zeros + 1 : 0;
-      boolean sectorEnds = (position + i + 1) % SECTOR_BYTES == 0 || i == record.length - 1;
+    for (int i = 0; i < whole.length; i++) {
+      zeros = whole[i] == 0 ? zeros + 1 : 0;
+      boolean sectorEnds = (position + i + 1) % SECTOR_BYTES == 0 || i == whole.length - 1;
       if (sectorEnds) {
         int sectorBytes = (int) Math.min((position + i) % SECTOR_BYTES + 1, i + 1);
         if (zeros >= sectorBytes) {
@@ -178,12 +163,12 @@ final class WalReader implements AutoCloseable {
 
   /** What the present record is, such as {@link #ENTRY}. */
   int type() {
-    return type;
+    return (int) record.getType();
   }
 
   /** The data of the present record. */
-  Bytes data() {
-    return data;
+  ByteString data() {
+    return record.getData();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.node.etcdformat;
 
+import com.google.protobuf.ByteString;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
@@ -102,7 +103,7 @@ public final class EtcdDirs {
         field(1, Bytes.utf8(store.toString()).unsafeArray())
             .concat(field(2, field(1, voters.toBytes().unsafeArray()).unsafeArray()));
     ByteWriter file = new ByteWriter(64).put(0x08);
-    file.putVarLong(Integer.toUnsignedLong(SeededCrc.update(0, snapshot)));
+    file.putVarLong(Integer.toUnsignedLong(SeededCrc.update(0, ByteString.copyFrom(snapshot.unsafeArray()))));
     snapshots.put(
         "%016x-%016x.snap".formatted(term, 1), file.put(0x12).putBytes(snapshot).toBytes());
     return record(WalReader.SNAPSHOT, new ByteWriter(8).put(0x08).put(1).put(0x10).put(1));
@@ -113,7 +114,7 @@ public final class EtcdDirs {
   }
 
   private EtcdDirs record(int type, ByteWriter data) {
-    checksum = SeededCrc.update(checksum, data.toBytes());
+    checksum = SeededCrc.update(checksum, ByteString.copyFrom(data.toBytes().unsafeArray()));
     ByteWriter message = new ByteWriter(64).put(0x08).put(type).put(0x10);
     message.putVarLong(Integer.toUnsignedLong(checksum)).put(0x1a).putBytes(data.toBytes());
     log.writeBytes(Bytes.ofLong(Long.reverseBytes(message.size())).unsafeArray());
