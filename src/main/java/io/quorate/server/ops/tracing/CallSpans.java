@@ -2,19 +2,23 @@ package io.quorate.server.ops.tracing;
 
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
+import io.opentelemetry.context.Scope;
 import io.opentelemetry.context.propagation.TextMapGetter;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.FramedMessage;
+import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.MethodTable;
+import io.quorate.net.grpc.ObservedReply;
+import io.quorate.net.grpc.ObservedStream;
 import io.quorate.net.grpc.RequestContext;
-import io.quorate.net.grpc.ResponseStream;
-import io.quorate.net.grpc.StreamHandler;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.server.rpc.Rpc;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An interceptor that makes a span of each call, within the trace that its {@code traceparent}
@@ -48,21 +52,17 @@ final class CallSpans implements MethodTable.Interceptor {
       Context parent = Context.root().with(call);
       Span operation = Operation.of(rpc, array, offset, length).begin(tracer, parent);
       boolean hasOperation = operation.getSpanContext().isValid();
-      CallEnd end = new CallEnd(call, operation);
-      try {
-        // Proposals find the span in the context of this thread.
-        (hasOperation ? parent.with(operation) : parent)
-            .wrap(() -> {
-              next.call(context, array, offset, length, new TracedReply(reply, end));
-              return true;
-            })
-            .call();
-      } catch (EtcdException e) {
-        end.end(e.code());
-        throw e;
-      } catch (Exception e) {
-        end.end(Code.INTERNAL);
-        throw e;
+      ObservedReply traced =
+          new ObservedReply(context, reply) {
+            @Override
+            protected void ended(GrpcStatus status, @Nullable FramedMessage response, long bytes) {
+              operation.end();
+              endSpan(call, status.code());
+            }
+          };
+      // Proposals find the span in the context of this thread.
+      try (Scope _ = (hasOperation ? parent.with(operation) : parent).makeCurrent()) {
+        traced.serve(next, array, offset, length);
       }
     };
   }
@@ -74,14 +74,18 @@ final class CallSpans implements MethodTable.Interceptor {
       if (!call.isRecording()) {
         return next.open(context, out);
       }
-      CallEnd end = new CallEnd(call, Span.getInvalid());
-      try {
-        ResponseStream traced = new TracedStream(out, end);
-        return new TracedStreamHandler(next.open(context, traced), end);
-      } catch (EtcdException e) {
-        end.end(e.code());
-        throw e;
-      }
+      return new ObservedStream(out) {
+        @Override
+        protected void received(byte[] message) {}
+
+        @Override
+        protected void sent(FramedMessage part) {}
+
+        @Override
+        protected void ended(GrpcStatus status) {
+          endSpan(call, status.code());
+        }
+      }.serve(next, context);
     };
   }
 
@@ -97,22 +101,19 @@ final class CallSpans implements MethodTable.Interceptor {
         .startSpan();
   }
 
-  /** Passes the messages of a client on, and hears when it leaves. */
-  private record TracedStreamHandler(StreamHandler handler, CallEnd end) implements StreamHandler {
-    @Override
-    public void onMessage(byte[] message) throws Exception {
-      handler.onMessage(message);
+  private static void endSpan(Span call, Code code) {
+    call.setAttribute("rpc.response.status_code", code.name());
+    if (isFaultOfServer(code)) {
+      call.setStatus(StatusCode.ERROR);
     }
+    call.end();
+  }
 
-    @Override
-    public void onHalfClose() {
-      handler.onHalfClose();
-    }
-
-    @Override
-    public void onCancel() {
-      end.end(Code.CANCELLED);
-      handler.onCancel();
-    }
+  /** The other codes are answers to what a client has done. */
+  private static boolean isFaultOfServer(Code code) {
+    return switch (code) {
+      case UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE, DATA_LOSS -> true;
+      default -> false;
+    };
   }
 }
