@@ -13,9 +13,7 @@ import io.quorate.junit.spring.ClusterHandle.NoClusterException;
 import io.quorate.junit.spring.Contexts;
 import java.lang.reflect.AnnotatedElement;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -50,13 +48,6 @@ public final class QuorateExtension
         BeforeAllCallback,
         BeforeEachCallback,
         ParameterResolver {
-  /**
-   * The supported parameter types, and how a parameter is created from a cluster. It is created
-   * once for each cluster; if it is {@link AutoCloseable}, it is closed before the cluster.
-   */
-  private static final Map<Class<?>, Function<Quorate, Object>> PARAMETERS =
-      Map.of(Quorate.class, quorate -> quorate, Client.class, QuorateExtension::client);
-
   private static final Namespace NAMESPACE = Namespace.create(QuorateExtension.class);
 
   /** Null if the options are in an annotation. */
@@ -172,7 +163,8 @@ public final class QuorateExtension
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return PARAMETERS.containsKey(parameter.getParameter().getType())
+    Class<?> type = parameter.getParameter().getType();
+    return (type == Quorate.class || type == Client.class)
         && !isResolvedBySpring(parameter, context);
   }
 
@@ -190,9 +182,7 @@ public final class QuorateExtension
     return type == Quorate.class
         ? quorate
         : getOrCreate(
-            clusterScope.store(),
-            new DerivedKey(clusterScope.key(), type),
-            () -> create(type, quorate));
+            clusterScope.store(), new DerivedKey(clusterScope.key(), type), () -> client(quorate));
   }
 
   private static Client client(Quorate quorate) {
@@ -202,15 +192,6 @@ public final class QuorateExtension
   private static String describe(ParameterContext parameter) {
     AnnotatedElement of = parameter.getDeclaringExecutable();
     return String.valueOf(of);
-  }
-
-  private static Object create(Class<?> type, Quorate quorate) {
-    Function<Quorate, Object> maker = PARAMETERS.get(type);
-    if (maker == null) {
-      throw new ParameterResolutionException(
-          "no parameter of type " + type.getName() + " is supported");
-    }
-    return maker.apply(quorate);
   }
 
   private Quorate cluster(ClusterScope clusterScope) {

@@ -8,17 +8,7 @@ import io.quorate.core.auth.AuthInfo;
  */
 public interface LoginListener {
   /** Ignores logins. */
-  LoginListener NONE =
-      new LoginListener() {
-        @Override
-        public void loggedIn(String tokenPrefix, long index, AuthInfo user) {}
-
-        @Override
-        public void ended(String username) {}
-
-        @Override
-        public void allEnded() {}
-      };
+  LoginListener NONE = new LoginListener() {};
 
   /**
    * A user has logged in.
@@ -26,11 +16,11 @@ public interface LoginListener {
    * @param tokenPrefix the random part of the token, or empty
    * @param index the index of the login's entry
    */
-  void loggedIn(String tokenPrefix, long index, AuthInfo user);
+  default void loggedIn(String tokenPrefix, long index, AuthInfo user) {}
 
   /** The logins of a user are over: the password has changed, or the user was deleted. */
-  void ended(String username);
+  default void ended(String username) {}
 
   /** All logins are over. */
-  void allEnded();
+  default void allEnded() {}
 }

@@ -4,7 +4,6 @@ import io.quorate.node.Node;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.server.api.EtcdServices;
-import io.quorate.server.api.TokenListener;
 import io.quorate.server.config.AuditSettings;
 import io.quorate.server.config.LoginSettings;
 import io.quorate.server.config.ServerConfig;
@@ -52,7 +51,7 @@ record CallContext(EtcdServices.Logins logins, RequestTracing tracing, Optional<
   Node.Listeners listeners(DataDir dataDir) {
     return new Node.Listeners(
         tracing.proposals(),
-        new TokenListener(logins.tokens()),
+        logins.tokens(),
         dataDir::raiseFormat,
         dataDir::linkStore,
         dataDir::deleteEtcdFiles);

@@ -209,7 +209,8 @@ final class Layers {
                   "server.config",
                   "server.rpc",
                   "net.grpc")),
-          Map.entry("net.discovery", Set.of("base", "platform.pekko", "net.dns", "net.tls")),
+          Map.entry(
+              "net.discovery", Set.of("base", "platform.pekko", "net.dns", "net.tls", "net.urls")),
           // From flags to a running member: each of these builds on the ones before it.
           Map.entry(
               "server.config",

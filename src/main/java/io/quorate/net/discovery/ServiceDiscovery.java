@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigUtil;
 import io.quorate.base.Url;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.pekko.ApplicationConf;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ public final class ServiceDiscovery {
   private final DiscoverySettings settings;
   private final DnsClient dns;
   private final String name;
-  private final LocalPeerUrl localUrl;
+  private final EtcdUrl localUrl;
 
   /**
    * The input of a search.
@@ -47,7 +48,7 @@ public final class ServiceDiscovery {
    * @param own its first peer URL. The other members have the same scheme, and the same port if the
    *     lookup returns none
    */
-  public ServiceDiscovery(DiscoverySettings settings, String name, LocalPeerUrl own) {
+  public ServiceDiscovery(DiscoverySettings settings, String name, EtcdUrl own) {
     this.settings = settings;
     this.dns = new DnsClient(settings.dns());
     this.name = name;

@@ -3,6 +3,7 @@ package io.quorate.net.discovery;
 import io.quorate.base.Url;
 import io.quorate.net.dns.DnsClient;
 import io.quorate.net.dns.DnsException;
+import io.quorate.net.urls.EtcdUrl;
 import io.quorate.platform.log.FieldLogger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -21,7 +22,7 @@ public final class SrvDiscovery {
 
   private final DnsClient dns;
   private final String name;
-  private final List<LocalPeerUrl> advertised;
+  private final List<EtcdUrl> advertised;
 
   /**
    * The discovery for one member.
@@ -29,7 +30,7 @@ public final class SrvDiscovery {
    * @param name the member's name
    * @param advertised its peer URLs
    */
-  public SrvDiscovery(DiscoverySettings settings, String name, List<LocalPeerUrl> advertised) {
+  public SrvDiscovery(DiscoverySettings settings, String name, List<EtcdUrl> advertised) {
     this.dns = new DnsClient(settings.dns());
     this.name = name;
     this.advertised = List.copyOf(advertised);
@@ -72,7 +73,7 @@ public final class SrvDiscovery {
       String domain,
       List<DiscoveredPeer> peers,
       List<String> failures) {
-    Map<String, LocalPeerUrl> own;
+    Map<String, EtcdUrl> own;
     try {
       own = own();
     } catch (DnsException e) {
@@ -86,19 +87,16 @@ public final class SrvDiscovery {
     }
   }
 
-  private Map<String, LocalPeerUrl> own() throws DnsException {
-    Map<String, LocalPeerUrl> own = new LinkedHashMap<>();
-    for (LocalPeerUrl url : advertised) {
+  private Map<String, EtcdUrl> own() throws DnsException {
+    Map<String, EtcdUrl> own = new LinkedHashMap<>();
+    for (EtcdUrl url : advertised) {
       own.put(Url.authority(dns.address(url.host()), url.port()), url);
     }
     return own;
   }
 
   private List<DiscoveredPeer> find(
-      String scheme,
-      String service,
-      List<DnsClient.SrvRecord> services,
-      Map<String, LocalPeerUrl> own)
+      String scheme, String service, List<DnsClient.SrvRecord> services, Map<String, EtcdUrl> own)
       throws DnsException {
     List<DiscoveredPeer> peers = new ArrayList<>();
     DnsException last = null;
@@ -107,7 +105,7 @@ public final class SrvDiscovery {
       String host = DnsClient.withoutDot(each.target());
       String url = scheme + "://" + Url.authority(host, each.port());
       try {
-        LocalPeerUrl self = own.get(Url.authority(dns.address(host), each.port()));
+        EtcdUrl self = own.get(Url.authority(dns.address(host), each.port()));
         if (self != null && !self.scheme().equals(scheme)) {
           throw mismatch(url, service, self);
         }
@@ -123,7 +121,7 @@ public final class SrvDiscovery {
     return peers;
   }
 
-  private static DnsException mismatch(String url, String service, LocalPeerUrl self) {
+  private static DnsException mismatch(String url, String service, EtcdUrl self) {
     return new DnsException(
         "bootstrap at "
             + url

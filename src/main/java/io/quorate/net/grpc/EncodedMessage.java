@@ -21,6 +21,7 @@ public final class EncodedMessage {
   private int field;
   private long number;
   private int from;
+  private boolean isCut;
 
   /** A cursor before the first field of the {@code length} bytes from {@code offset}. */
   public EncodedMessage(byte[] array, int offset, int length) {
@@ -59,7 +60,7 @@ public final class EncodedMessage {
           case WireFormat.WIRETYPE_FIXED32 -> Integer.BYTES;
           default -> -1;
         };
-    if (field == 0 || length < 0 || length > end - at) {
+    if (isCut || field == 0 || length < 0 || length > end - at) {
       field = 0;
       number = 0;
       from = end;
@@ -78,6 +79,15 @@ public final class EncodedMessage {
       more = next();
     }
     return this;
+  }
+
+  /** Moves to the end; returns the offset after the last field that is complete. */
+  public int endOfWholeFields() {
+    int whole = at;
+    while (next()) {
+      whole = at;
+    }
+    return whole;
   }
 
   /** The number of the current field; 0 before the first one and at the end. */
@@ -107,9 +117,10 @@ public final class EncodedMessage {
       byte next = array[at++];
       value |= (long) (next & 0x7f) << shift;
       if (next >= 0) {
-        break;
+        return value;
       }
     }
-    return value;
+    isCut = true;
+    return 0;
   }
 }

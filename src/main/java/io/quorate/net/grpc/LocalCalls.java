@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,17 +33,20 @@ public final class LocalCalls {
   /** The client's half of a streaming call. */
   public static final class Call {
     private final Stream out;
-    private final @Nullable StreamHandler handler;
+    private final AtomicReference<@Nullable StreamHandler> handler;
 
     private Call(Stream out, @Nullable StreamHandler handler) {
       this.out = out;
-      this.handler = handler;
+      this.handler = new AtomicReference<>(handler);
     }
 
     /** Cancels the call; the receiver hears nothing more. */
     public void cancel() {
-      if (out.closed.compareAndSet(false, true) && handler != null) {
-        handler.onCancel();
+      out.closed.set(true);
+      // Also if the handler has closed the stream, since only this releases what it holds.
+      StreamHandler open = handler.getAndSet(null);
+      if (open != null) {
+        open.onCancel();
       }
     }
   }
@@ -121,6 +125,7 @@ public final class LocalCalls {
     } catch (Exception e) {
       if (handler != null) {
         handler.onCancel();
+        handler = null;
       }
       out.close(GrpcResponses.statusOf(e, false));
     }

@@ -22,15 +22,6 @@ public final class RequestContext {
   /** The deadline of a call that has none. */
   public static final long NO_DEADLINE = Long.MAX_VALUE;
 
-  /** The metadata of a request, looked up on demand. */
-  private interface Metadata {
-    /** The first value of a header; {@code name} is in lower case. */
-    @Nullable String header(String name);
-
-    /** The client. */
-    Peer peer();
-  }
-
   /**
    * A client.
    *
@@ -44,49 +35,23 @@ public final class RequestContext {
     }
   }
 
-  private record FixedMetadata(Map<String, String> headers, Peer peer) implements Metadata {
-    @Override
-    public @Nullable String header(String name) {
-      return headers.get(name);
-    }
-  }
-
-  private record HeadMetadata(RequestHead head) implements Metadata {
-    @Override
-    public @Nullable String header(String name) {
-      return head.headers().first(name);
-    }
-
-    @Override
-    public Peer peer() {
-      return new Peer(head.peer(), head.tls());
-    }
-  }
-
-  private final String path;
+  private final RequestHead head;
   private final long deadlineNanos;
-  private final Metadata metadata;
   private final StreamMemory memory;
   private final ConnectionGuard guard;
   private final CallStages stages = new CallStages();
 
   private RequestContext(
-      String path,
-      long deadlineNanos,
-      Metadata source,
-      StreamMemory memory,
-      ConnectionGuard guard) {
+      RequestHead head, long deadlineNanos, StreamMemory memory, ConnectionGuard guard) {
     this.guard = guard;
     this.memory = memory;
-    this.path = path;
+    this.head = head;
     this.deadlineNanos = deadlineNanos;
-    this.metadata = source;
   }
 
   /** The context of a request. */
   static RequestContext of(RequestHead head, Responder exchange, long deadlineNanos) {
-    return new RequestContext(
-        head.target(), deadlineNanos, new HeadMetadata(head), exchange.memory(), exchange.guard());
+    return new RequestContext(head, deadlineNanos, exchange.memory(), exchange.guard());
   }
 
   /** A context without a connection: for handlers that are called directly. */
@@ -105,23 +70,22 @@ public final class RequestContext {
     Map<String, String> byName = new TreeMap<>();
     metadata.forEach((name, value) -> byName.put(name.toLowerCase(Locale.ROOT), value));
     return new RequestContext(
-        path,
+        new RequestHead(true, "POST", path, byName::get, peer.address(), peer.tls()),
         NO_DEADLINE,
-        new FixedMetadata(byName, peer),
         new StreamMemory(holder),
         ConnectionGuard.detached());
   }
 
   /** The path of the call, {@code /package.Service/Method}. */
   public String path() {
-    return path;
+    return head.target();
   }
 
   /**
    * The first value of a metadata entry, for instance {@code token}; {@code name} is in lower case.
    */
   public @Nullable String metadata(String name) {
-    return metadata.header(name);
+    return head.headers().first(name);
   }
 
   /** Whether the call has a deadline. */
@@ -168,6 +132,6 @@ public final class RequestContext {
 
   /** The client. */
   public Peer peer() {
-    return metadata.peer();
+    return new Peer(head.peer(), head.tls());
   }
 }

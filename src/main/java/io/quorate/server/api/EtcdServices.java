@@ -69,7 +69,7 @@ public final class EtcdServices {
   /**
    * How users log in.
    *
-   * @param tokens also hears of the logins of {@code node}, by a {@link TokenListener}
+   * @param tokens also hears of the logins of {@code node}
    * @param passwords hashes and compares passwords
    * @param certificates whether the common name of a client's certificate is a login
    */

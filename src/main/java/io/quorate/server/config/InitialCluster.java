@@ -7,7 +7,6 @@ import io.quorate.flags.FlagValues;
 import io.quorate.net.discovery.DiscoveredPeer;
 import io.quorate.net.discovery.DiscoveryException;
 import io.quorate.net.discovery.DiscoverySettings;
-import io.quorate.net.discovery.LocalPeerUrl;
 import io.quorate.net.discovery.ServiceDiscovery;
 import io.quorate.net.discovery.SrvDiscovery;
 import io.quorate.net.urls.EtcdUrl;
@@ -156,16 +155,13 @@ public final class InitialCluster {
   }
 
   private String discover(String name, List<EtcdUrl> advertised) throws ConfigException {
-    List<LocalPeerUrl> own =
-        advertised.stream()
-            .map(url -> new LocalPeerUrl(url.scheme(), url.host(), url.port(), url.text()))
-            .toList();
     DiscoverySettings settings = DiscoverySettings.load();
     try {
       List<DiscoveredPeer> peers =
           isGiven(Flag.DISCOVERY_METHOD)
-              ? new ServiceDiscovery(settings, name, own.get(0)).find(query(), System.getenv())
-              : new SrvDiscovery(settings, name, own)
+              ? new ServiceDiscovery(settings, name, advertised.get(0))
+                  .find(query(), System.getenv())
+              : new SrvDiscovery(settings, name, advertised)
                   .find(values.text(Flag.DISCOVERY_SRV), values.text(Flag.DISCOVERY_SRV_NAME));
       return String.join(",", peers.stream().map(DiscoveredPeer::toString).toList());
     } catch (DiscoveryException e) {

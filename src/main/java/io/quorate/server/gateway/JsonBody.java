@@ -1,6 +1,7 @@
 package io.quorate.server.gateway;
 
 import com.google.protobuf.CodedInputStream;
+import io.quorate.net.grpc.EncodedMessage;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.http.BodyPart;
@@ -145,7 +146,9 @@ final class JsonBody implements ResponseBody {
 
   private @Nullable CodedInputStream wholeFields() {
     int from = taken.position();
-    int to = WireFields.end(taken.array(), from, from + Math.min(missingBytes, taken.remaining()));
+    int to =
+        new EncodedMessage(taken.array(), from, Math.min(missingBytes, taken.remaining()))
+            .endOfWholeFields();
     if (to > from || missingBytes == 0) {
       fields = MessagePrinter.input(taken.array(), from, to - from);
       missingBytes -= to - from;

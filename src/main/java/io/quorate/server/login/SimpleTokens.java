@@ -110,7 +110,7 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public synchronized void remember(String prefix, long index, AuthInfo client) {
+  public synchronized void loggedIn(String prefix, long index, AuthInfo client) {
     boolean isShared = prefix.indexOf(SEPARATOR) >= 0;
     // A member with signed tokens sends no prefix, and anybody could guess the index alone.
     if (prefix.isEmpty() || (isShared && !prefix.endsWith(suffix(client)))) {
@@ -190,7 +190,7 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public synchronized void invalidate(String username) {
+  public synchronized void ended(String username) {
     if (users.remove(username) != null) {
       unused.values().removeIf(login -> login.user().name.equals(username));
       used.values().removeIf(login -> login.user().name.equals(username));
@@ -198,7 +198,7 @@ final class SimpleTokens implements TokenProvider {
   }
 
   @Override
-  public synchronized void invalidateAll() {
+  public synchronized void allEnded() {
     unused.clear();
     used.clear();
     users.clear();

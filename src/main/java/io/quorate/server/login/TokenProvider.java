@@ -1,17 +1,18 @@
 package io.quorate.server.login;
 
 import io.quorate.core.auth.AuthInfo;
+import io.quorate.node.LoginListener;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies the tokens of one kind. Thread-safe; no method blocks. The defaults are those
  * of tokens that say themselves whose they are, so that a member has nothing to remember.
  *
- * <p>A login is an entry of the log. Each member calls {@link #remember} when it applies the entry,
+ * <p>A login is an entry of the log. Each member calls {@link #loggedIn} when it applies the entry,
  * so every member knows every simple token. The member that took the login then answers with the
  * result of {@link #issue}.
  */
-public interface TokenProvider {
+public interface TokenProvider extends LoginListener {
   /**
    * Returns the random part of a token, which travels with the login. It is empty if the tokens say
    * themselves whose they are; then nobody needs to remember them.
@@ -21,14 +22,6 @@ public interface TokenProvider {
   default String newPrefix(AuthInfo user) {
     return "";
   }
-
-  /**
-   * A login has been applied.
-   *
-   * @param prefix the result of {@link #newPrefix} at the member that took the login
-   * @param index the index of the login's entry
-   */
-  default void remember(String prefix, long index, AuthInfo user) {}
 
   /**
    * Returns the token of a login.
@@ -54,12 +47,6 @@ public interface TokenProvider {
   default long loginIndex(String token) {
     return 0;
   }
-
-  /** Forgets a user's tokens, after a change of the password or the end of the user. */
-  default void invalidate(String username) {}
-
-  /** Forgets all tokens, when authentication is disabled. */
-  default void invalidateAll() {}
 
   /** The heap that the remembered tokens take. */
   default long heapBytes() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.net.dns.StubDns;
+import io.quorate.net.urls.EtcdUrl;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ class ServiceDiscoveryTest {
                 ConfigFactory.parseMap(
                     Map.of("quorate.discovery.resolv-conf", folder.resolve("none").toString())))
             .withFallback(base);
-    LocalPeerUrl own = new LocalPeerUrl("http", "127.0.0.1", 2380, "http://127.0.0.1:2380");
+    EtcdUrl own = new EtcdUrl("http", "127.0.0.1", 2380, "http://127.0.0.1:2380");
     return new ServiceDiscovery(DiscoverySettings.of(config), "me", own)
         .find(new ServiceDiscovery.Query(method, service, size), env).stream()
             .map(DiscoveredPeer::toString)

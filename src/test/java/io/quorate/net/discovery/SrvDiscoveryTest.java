@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.net.dns.DnsSettings;
 import io.quorate.net.dns.StubDns;
+import io.quorate.net.urls.EtcdUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Uses real DNS messages. Expected texts were recorded from etcd 3.7.3 with the same records. */
 class SrvDiscoveryTest {
-  private static final LocalPeerUrl OWN =
-      new LocalPeerUrl("http", "h1.hosts.test", 2380, "http://h1.hosts.test:2380");
+  private static final EtcdUrl OWN =
+      new EtcdUrl("http", "h1.hosts.test", 2380, "http://h1.hosts.test:2380");
 
   @AutoClose private StubDns dns;
 
@@ -35,7 +36,7 @@ class SrvDiscoveryTest {
   void namesThisMemberAndNumbersTheOthers() throws Exception {
     assertThat(find("m1", "hosts.test", "", OWN))
         .containsExactly("m1=http://h1.hosts.test:2380", "0=http://h2.hosts.test:2380");
-    assertThat(find("m2", "hosts.test", "", new LocalPeerUrl("http", "10.0.0.2", 2380, "")))
+    assertThat(find("m2", "hosts.test", "", new EtcdUrl("http", "10.0.0.2", 2380, "")))
         .as("matched by address")
         .containsExactly("0=http://h1.hosts.test:2380", "m2=http://h2.hosts.test:2380");
   }
@@ -68,7 +69,7 @@ class SrvDiscoveryTest {
         "m9",
         "hosts.test",
         "",
-        new LocalPeerUrl("http", "10.0.0.9", 2380, ""),
+        new EtcdUrl("http", "10.0.0.9", 2380, ""),
         "cannot find local etcd member \"m9\" in SRV records");
     refused(
         "m1",
@@ -83,7 +84,7 @@ class SrvDiscoveryTest {
         "m1",
         "hosts.test",
         "",
-        new LocalPeerUrl("http", "nope.hosts.test", 2380, ""),
+        new EtcdUrl("http", "nope.hosts.test", 2380, ""),
         "lookup nope.hosts.test on SERVER: no such host\n"
             + "lookup nope.hosts.test on SERVER: no such host");
     dns.srv("_etcd-server-ssl._tcp.tls.test", 0, "h1.hosts.test.", 2380);
@@ -104,24 +105,24 @@ class SrvDiscoveryTest {
     String gone = dns.server();
     dns.close();
     assertThatThrownBy(
-            () -> find(gone, "m1", "hosts.test", "", new LocalPeerUrl("http", "::1", 2380, "")))
+            () -> find(gone, "m1", "hosts.test", "", new EtcdUrl("http", "::1", 2380, "")))
         .isInstanceOf(DiscoveryException.class)
         .hasMessageContaining("_etcd-server._tcp.hosts.test on " + gone + ": ");
   }
 
-  private void refused(String name, String domain, String suffix, LocalPeerUrl own, String text) {
+  private void refused(String name, String domain, String suffix, EtcdUrl own, String text) {
     assertThatThrownBy(() -> find(name, domain, suffix, own))
         .isInstanceOf(DiscoveryException.class)
         .hasMessage(text.replace("SERVER", dns.server()));
   }
 
-  private List<String> find(String name, String domain, String suffix, LocalPeerUrl own)
+  private List<String> find(String name, String domain, String suffix, EtcdUrl own)
       throws DiscoveryException {
     return find(dns.server(), name, domain, suffix, own);
   }
 
   private static List<String> find(
-      String server, String name, String domain, String suffix, LocalPeerUrl own)
+      String server, String name, String domain, String suffix, EtcdUrl own)
       throws DiscoveryException {
     DiscoverySettings settings =
         new DiscoverySettings(

@@ -38,7 +38,7 @@ public final class TestClients {
 
   private static Authenticator of(AuthState state) {
     TokenProvider tokens = TestLogins.tokens(Duration.ofMinutes(5));
-    tokens.remember("prefix", 1, new AuthInfo(USER, 1));
+    tokens.loggedIn("prefix", 1, new AuthInfo(USER, 1));
     return new Authenticator(() -> state, tokens, false);
   }
 

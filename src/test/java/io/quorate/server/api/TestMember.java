@@ -54,7 +54,7 @@ public final class TestMember implements AutoCloseable {
         Node.start(
             Host.PROCESS,
             SingleNode.settings(folder),
-            new Node.Listeners(ProposalObserver.NONE, new TokenListener(tokens)),
+            new Node.Listeners(ProposalObserver.NONE, tokens),
             ConfigFactory.defaultOverrides());
     usersAtStart = node.state().auth().users();
     clients = new Authenticator(node.state()::auth, tokens, false);

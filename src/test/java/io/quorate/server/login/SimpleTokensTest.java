@@ -26,7 +26,7 @@ class SimpleTokensTest {
     AuthInfo user = new AuthInfo(username, REVISION);
     String prefix = members[0].newPrefix(user);
     for (SimpleTokens member : members) {
-      member.remember(prefix, index, user);
+      member.loggedIn(prefix, index, user);
     }
     return members[0].issue(prefix, index, user);
   }
@@ -91,17 +91,17 @@ class SimpleTokensTest {
   void changeOfPasswordEndsTheTokensOfOneUser() {
     String alice = logIn("alice", 1);
     String bob = logIn("bob", 2);
-    tokens.invalidate("alice");
+    tokens.ended("alice");
     assertThat(isValid(alice)).isFalse();
     assertThat(isValid(bob)).isTrue();
-    tokens.invalidateAll();
+    tokens.allEnded();
     assertThat(isValid(bob)).isFalse();
   }
 
   @Test
   void loginsBeyondTheLimitsEndNoTokenAndTakeNoHeap() {
     for (int users : new int[] {1, 50}) {
-      tokens.invalidateAll();
+      tokens.allEnded();
       IntFunction<String> logIn = i -> logIn("user" + i % users, i);
       List<String> early = IntStream.range(0, 5_000).mapToObj(logIn).toList();
       long bytes = tokens.heapBytes();
@@ -129,8 +129,8 @@ class SimpleTokensTest {
     reachTheLimit();
     String revoked = logIn("alice", 2_000);
     String prefix = tokens.newPrefix(new AuthInfo("alice", REVISION));
-    tokens.invalidate("alice");
-    tokens.remember(prefix, 2_002, new AuthInfo("alice", REVISION + 1));
+    tokens.ended("alice");
+    tokens.loggedIn(prefix, 2_002, new AuthInfo("alice", REVISION + 1));
     assertThat(isValid(revoked)).isFalse();
     assertThat(revoked).as("what version 0.4.0 remembers").doesNotStartWith(prefix);
   }
@@ -157,7 +157,7 @@ class SimpleTokensTest {
       assertThat(isValid(active)).isTrue();
     }
     assertThat(isValid(idle)).isFalse();
-    tokens.invalidate("alice");
+    tokens.ended("alice");
     assertThat(isValid(active)).isFalse();
   }
 
@@ -167,7 +167,7 @@ class SimpleTokensTest {
     assertThat(isValid(watching)).isTrue();
     AuthInfo alice = new AuthInfo("alice", REVISION);
     for (int i = 1; i <= SimpleTokens.TOKENS_MAX; i++) {
-      tokens.remember("other", i, alice);
+      tokens.loggedIn("other", i, alice);
     }
     assertThat(isValid("other.1")).isFalse();
     assertThat(List.of(watching, "other.2", "other." + SimpleTokens.TOKENS_MAX))
@@ -176,7 +176,7 @@ class SimpleTokensTest {
 
   @Test
   void loginForASignedTokenCreatesNoSimpleOne() {
-    tokens.remember("", 42, new AuthInfo("root", REVISION));
+    tokens.loggedIn("", 42, new AuthInfo("root", REVISION));
     assertThat(isValid(".42")).isFalse();
   }
 }

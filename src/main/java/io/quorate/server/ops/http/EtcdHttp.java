@@ -50,15 +50,7 @@ public final class EtcdHttp implements HttpRoutes {
     this.node = node;
     this.profiles = profiled ? new ProfilePages(node.threads().readerPool()) : HttpRoutes.NONE;
     this.fleet = fleet;
-    this.health =
-        new HealthPaths(
-            new NodeHealth(
-                node.state(),
-                node.readiness()::isQuarantined,
-                node.readiness()::isReadReplica,
-                node.readiness()::lacksSpace,
-                node.readAccess()),
-            checks);
+    this.health = new HealthPaths(new NodeHealth(node), checks);
     List<MetricsSource> counted = new ArrayList<>(sources);
     counted.add(health);
     this.metrics = new MetricsPage(node, fleet, versions, counted);

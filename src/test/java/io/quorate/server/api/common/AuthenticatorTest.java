@@ -37,7 +37,7 @@ class AuthenticatorTest {
 
   @BeforeEach
   void login() {
-    tokens.remember("prefix", 3, new AuthInfo(TestClients.USER, 1));
+    tokens.loggedIn("prefix", 3, new AuthInfo(TestClients.USER, 1));
   }
 
   private static RequestContext with(String header, String value) {
