@@ -1,7 +1,6 @@
 package io.quorate.chaos.check;
 
 import io.quorate.chaos.history.History;
-import io.quorate.chaos.model.Register;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,7 +9,7 @@ public final class Checkers {
   private static final List<Checker> ALL =
       List.of(
           new Completeness(),
-          new Linearizability<>("single keys are linearizable", new Register()),
+          new Linearizability(),
           new SerialOrder(),
           new ListAppend("append"),
           new WatchGuarantees(),

@@ -6,7 +6,6 @@ import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.Fact.Operation;
 import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.OperationOutcome;
-import io.quorate.chaos.model.Model;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,33 +19,29 @@ import java.util.Set;
  * <p>An operation with an unknown outcome may take effect at any later time, or never. If somebody
  * observed its value, it took effect by then. If a watch covers all changes of its keys and does
  * not contain it, it never took effect.
- *
- * @param <S> the states of the model
  */
-public final class Linearizability<S> implements Checker {
+public final class Linearizability implements Checker {
   /**
    * About how much memory the search for one key may use, in bytes. Beyond that it is inconclusive.
    */
   public static final long MEMORY_BYTES_MAX = 512L << 20;
 
-  private final String promise;
-  private final Model<S> model;
+  private static final String PROMISE = "single keys are linearizable";
+
   private final long memoryBytesMax;
 
-  /** Creates a checker; {@code promise} is the name of the guarantee in reports. */
-  public Linearizability(String promise, Model<S> model) {
-    this(promise, model, MEMORY_BYTES_MAX);
+  /** Creates a checker of the keys that are used as a {@link Register}. */
+  public Linearizability() {
+    this(MEMORY_BYTES_MAX);
   }
 
-  Linearizability(String promise, Model<S> model, long memoryBytesMax) {
-    this.promise = promise;
-    this.model = model;
+  Linearizability(long memoryBytesMax) {
     this.memoryBytesMax = memoryBytesMax;
   }
 
   @Override
   public List<Finding> check(History history) {
-    Map<String, List<Operation>> parts = model.partition(history.of(Operation.class));
+    Map<String, List<Operation>> parts = Register.partition(history.of(Operation.class));
     if (parts.isEmpty()) {
       return List.of();
     }
@@ -66,9 +61,9 @@ public final class Linearizability<S> implements Checker {
     }
     return List.of(
         tooMuch.isEmpty()
-            ? Finding.held(promise, checked, checked + " operations on " + parts.size() + " keys")
+            ? Finding.held(PROMISE, checked, checked + " operations on " + parts.size() + " keys")
             : Finding.inconclusive(
-                promise, "too many possible orders of the operations on " + tooMuch, checked));
+                PROMISE, "too many possible orders of the operations on " + tooMuch, checked));
   }
 
   private static List<TimedOperation> timed(List<Operation> operations, ObservedValues observed) {
@@ -91,7 +86,7 @@ public final class Linearizability<S> implements Checker {
   }
 
   private Result search(List<TimedOperation> operations) {
-    return new LinearizabilitySearch<>(model, operations, memoryBytesMax).run();
+    return new LinearizabilitySearch(operations, memoryBytesMax).run();
   }
 
   /**
@@ -110,7 +105,7 @@ public final class Linearizability<S> implements Checker {
       }
     }
     return Finding.broken(
-        promise,
+        PROMISE,
         "no order of the operations explains the answers for " + key,
         checked,
         List.copyOf(facts));

@@ -2,9 +2,9 @@ package io.quorate.chaos.check;
 
 import io.quorate.chaos.history.Fact.Operation;
 import io.quorate.chaos.history.OperationOutcome;
-import io.quorate.chaos.model.Model;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Searches for a linearization: an order that the sequential model accepts and that respects real
+ * Searches for a linearization: an order that a {@link Register} accepts and that respects real
  * time.
  *
  * <p>The algorithm is that of Wing and Gong ("Testing and verifying concurrent objects", 1993) with
@@ -24,10 +24,8 @@ import java.util.Optional;
  * <p>A set is stored as the length of its gapless prefix, by invocation, and a bit for each
  * operation after that. {@code c} clients and {@code u} operations with unknown outcomes need about
  * {@code c + u} bits, whatever the length of the history.
- *
- * @param <S> the states of the model
  */
-final class LinearizabilitySearch<S> {
+final class LinearizabilitySearch {
   /** The result of a search. */
   enum Result {
     FOUND,
@@ -64,11 +62,10 @@ final class LinearizabilitySearch<S> {
     }
   }
 
-  private record Configuration<T>(int below, List<Long> behind, T state) {}
+  private record Configuration(int below, BitSet behind, Optional<String> state) {}
 
-  private record Choice<T>(int operation, T stateBefore) {}
+  private record Choice(int operation, Optional<String> stateBefore) {}
 
-  private final Model<S> model;
   private final List<TimedOperation> operations;
   private final int count;
 
@@ -85,8 +82,7 @@ final class LinearizabilitySearch<S> {
    * @param operations in any order, without refused ones
    * @param memoryBytesMax about how much memory configurations may use
    */
-  LinearizabilitySearch(Model<S> model, List<TimedOperation> operations, long memoryBytesMax) {
-    this.model = model;
+  LinearizabilitySearch(List<TimedOperation> operations, long memoryBytesMax) {
     this.operations = new ArrayList<>(operations);
     this.operations.sort(Comparator.comparingLong(TimedOperation::begin));
     this.count = operations.size();
@@ -126,34 +122,38 @@ final class LinearizabilitySearch<S> {
 
   /** Runs the search. Call it once. */
   Result run() {
-    HashSet<Configuration<S>> seen = new HashSet<>();
+    HashSet<Configuration> seen = new HashSet<>();
     long bytes = 0;
-    LinearizedSet ordered = new LinearizedSet(count);
-    Deque<Choice<S>> path = new ArrayDeque<>();
-    S state = model.initial();
+    BitSet ordered = new BitSet(count);
+    int below = 0;
+    Deque<Choice> path = new ArrayDeque<>();
+    Optional<String> state = Optional.empty();
     int left = (int) operations.stream().filter(each -> !each.isOpen()).count();
     int node = next[0];
     while (left > 0) {
       if (node > 0 && node <= count) {
         int operation = node - 1;
-        Optional<S> after = model.step(state, operations.get(operation).operation());
+        Optional<Optional<String>> after =
+            Register.step(state, operations.get(operation).operation());
         if (after.isPresent()) {
-          ordered.add(operation);
-          Configuration<S> set =
-              new Configuration<>(ordered.below(), ordered.behind(), after.get());
+          ordered.set(operation);
+          int gap = ordered.nextClearBit(below);
+          Configuration set =
+              new Configuration(gap, ordered.get(gap, ordered.length()), after.get());
           if (seen.add(set)) {
-            bytes += CONFIGURATION_BYTES + 24L * set.behind().size();
+            below = gap;
+            bytes += CONFIGURATION_BYTES + set.behind().size() / Byte.SIZE;
             if (bytes > memoryBytesMax) {
               return Result.LIMIT_REACHED;
             }
-            path.push(new Choice<>(operation, state));
+            path.push(new Choice(operation, state));
             state = after.get();
             lift(operation);
             left -= hasEnd(operation) ? 1 : 0;
             node = next[0];
             continue;
           }
-          ordered.remove(operation);
+          ordered.clear(operation);
         }
         node = next[node];
         continue;
@@ -162,9 +162,10 @@ final class LinearizabilitySearch<S> {
       if (path.isEmpty()) {
         return Result.NONE;
       }
-      Choice<S> taken = path.pop();
+      Choice taken = path.pop();
       state = taken.stateBefore();
-      ordered.remove(taken.operation());
+      ordered.clear(taken.operation());
+      below = Math.min(below, taken.operation());
       unlift(taken.operation());
       left += hasEnd(taken.operation()) ? 1 : 0;
       node = next[taken.operation() + 1];
@@ -194,50 +195,5 @@ final class LinearizabilitySearch<S> {
   private void relink(int node) {
     next[previous[node]] = node;
     previous[next[node]] = node;
-  }
-
-  /** The set of linearized operations. */
-  private static final class LinearizedSet {
-    private final long[] bits;
-    private int below;
-    private int highest = -1;
-
-    LinearizedSet(int count) {
-      this.bits = new long[(count >> 6) + 1];
-    }
-
-    void add(int operation) {
-      bits[operation >> 6] |= 1L << operation;
-      highest = Math.max(highest, operation);
-      while (isIn(below)) {
-        below++;
-      }
-    }
-
-    void remove(int operation) {
-      bits[operation >> 6] &= ~(1L << operation);
-      below = Math.min(below, operation);
-      while (highest >= 0 && !isIn(highest)) {
-        highest--;
-      }
-    }
-
-    private boolean isIn(int operation) {
-      return operation >> 6 < bits.length && (bits[operation >> 6] >>> operation & 1) != 0;
-    }
-
-    /** Returns the length of the gapless prefix. */
-    int below() {
-      return below;
-    }
-
-    /** Returns the words of the bit set after the prefix. */
-    List<Long> behind() {
-      List<Long> words = new ArrayList<>();
-      for (int i = below >> 6; i <= highest >> 6 && highest >= 0; i++) {
-        words.add(bits[i]);
-      }
-      return words;
-    }
   }
 }

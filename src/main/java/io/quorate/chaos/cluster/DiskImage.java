@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * An ext4 file system in a sparse file, mounted through a loop device. The kernel frees the device
- * when the file system is unmounted. Needs Linux, the right to mount, e2fsprogs and util-linux.
+ * when the file system is unmounted. Needs Linux, the right to mount, e2fsprogs, util-linux and
+ * Perl.
  */
 final class DiskImage {
   private static final Duration PROGRAM_WITHIN = Duration.ofSeconds(60);
@@ -29,7 +30,7 @@ final class DiskImage {
   private static final int MOUNT_COLUMN = 4;
 
   private static final List<String> PROGRAMS =
-      List.of("mkfs.ext4", "mount", "umount", "fsfreeze", "timeout");
+      List.of("mkfs.ext4", "mount", "umount", "fsfreeze", "timeout", "perl");
 
   /**
    * Calls FS_IOC_SHUTDOWN on each folder, without flushing the journal. The constants are those of
@@ -44,13 +45,6 @@ final class DiskImage {
       }
       """;
 
-  private static final String SHUTDOWN_PYTHON =
-      """
-      import fcntl, os, struct, sys
-      for path in sys.argv[1:]:
-          fcntl.ioctl(os.open(path, os.O_RDONLY), 0x8004587d, struct.pack('I', 2))
-      """;
-
   /**
    * Sets the size of a loop device, in bytes; 0 restores that of its image. The calls are
    * LOOP_GET_STATUS64 and LOOP_SET_STATUS64 with lo_sizelimit.
@@ -63,16 +57,6 @@ final class DiskImage {
       ioctl($loop, 0x4c05, $status) or die "$device: $!";
       substr($status, 32, 8) = pack('Q', $bytes);
       ioctl($loop, 0x4c04, $status) or die "$device: $!";
-      """;
-
-  private static final String RESIZE_PYTHON =
-      """
-      import fcntl, os, struct, sys
-      loop = os.open(sys.argv[1], os.O_RDWR)
-      status = bytearray(232)
-      fcntl.ioctl(loop, 0x4c05, status)
-      struct.pack_into('Q', status, 32, int(sys.argv[2]))
-      fcntl.ioctl(loop, 0x4c04, bytes(status))
       """;
 
   private final Path file;
@@ -97,9 +81,6 @@ final class DiskImage {
         PROGRAMS.stream().filter(p -> HostCommand.find(p).isEmpty()).findFirst();
     if (program.isPresent()) {
       return Optional.of("mounting an image needs " + program.get() + ", which is not installed");
-    }
-    if (scriptLine(SHUTDOWN_PERL, SHUTDOWN_PYTHON).isEmpty()) {
-      return Optional.of("faults of disks need perl or python3, which are not installed");
     }
     return Optional.empty();
   }
@@ -128,8 +109,7 @@ final class DiskImage {
     }
     Files.createDirectories(folder);
     // No blocks are reserved for root, so that the disk is full for root too. All metadata is at
-    // the
-    // beginning, with no copies elsewhere, so that it survives failWrites.
+    // the beginning, with no copies elsewhere, so that it survives failWrites.
     HostCommand.run(
         PROGRAM_WITHIN,
         List.of(
@@ -164,10 +144,8 @@ final class DiskImage {
   }
 
   private void resize(long bytes) throws IOException {
-    List<String> line = new ArrayList<>(scriptLine(RESIZE_PERL, RESIZE_PYTHON));
-    line.add(Files.getFileStore(folder).name());
-    line.add(Long.toString(bytes));
-    HostCommand.run(PROGRAM_WITHIN, line);
+    String device = Files.getFileStore(folder).name();
+    HostCommand.run(PROGRAM_WITHIN, List.of("perl", "-e", RESIZE_PERL, device, "" + bytes));
   }
 
   void mount() throws IOException {
@@ -202,17 +180,9 @@ final class DiskImage {
   }
 
   static void shutdown(List<DiskImage> images) throws IOException {
-    List<String> line = new ArrayList<>(scriptLine(SHUTDOWN_PERL, SHUTDOWN_PYTHON));
+    List<String> line = new ArrayList<>(List.of("perl", "-e", SHUTDOWN_PERL));
     images.forEach(image -> line.add(image.folder.toString()));
     HostCommand.run(PROGRAM_WITHIN, line);
-  }
-
-  /** Returns the command line for one of two equal scripts, or none if neither can run. */
-  private static List<String> scriptLine(String perl, String python) {
-    if (HostCommand.find("perl").isPresent()) {
-      return List.of("perl", "-e", perl);
-    }
-    return HostCommand.find("python3").isPresent() ? List.of("python3", "-c", python) : List.of();
   }
 
   /**
@@ -230,27 +200,16 @@ final class DiskImage {
     return left;
   }
 
-  /** Returns the mount points in {@code folder} and below, deepest first. */
+  /**
+   * Returns the mount points in {@code folder} and below, deepest first. Mountinfo has octal
+   * escapes.
+   */
   static List<Path> mounts(String mountInfo, Path folder) {
     return mountInfo
         .lines()
-        .map(line -> Path.of(unescaped(line.split(" ", MOUNT_COLUMN + 2)[MOUNT_COLUMN])))
+        .map(line -> Path.of(line.split(" ", MOUNT_COLUMN + 2)[MOUNT_COLUMN].translateEscapes()))
         .filter(place -> place.startsWith(folder))
         .sorted(Comparator.comparingInt(Path::getNameCount).reversed())
         .toList();
-  }
-
-  /** Mountinfo escapes blanks and some other characters as a backslash and three octal digits. */
-  private static String unescaped(String text) {
-    StringBuilder plain = new StringBuilder();
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) == '\\' && i + 3 < text.length()) {
-        plain.append((char) Integer.parseInt(text.substring(i + 1, i + 4), 8));
-        i += 3;
-      } else {
-        plain.append(text.charAt(i));
-      }
-    }
-    return plain.toString();
   }
 }

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * connection, and which ports are listening. Each lookup takes up to about 10 ms, which would delay
  * all connections.
  */
-final class NetworkLoop implements ProxiedConnection.NetworkConditions {
+final class NetworkLoop {
   static final int CONNECTIONS_MAX = 1024;
 
   private static final int CHUNK_BYTES_MAX = 16 * 1024;
@@ -454,18 +454,16 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
 
   // Methods for connections.
 
-  @Override
-  public LinkRule rule(DirectedLink link) {
+  LinkRule rule(DirectedLink link) {
     return rules.getOrDefault(link, LinkRule.NONE);
   }
 
-  @Override
-  public Traffic.Counter counter(DirectedLink link) {
+  Traffic.Counter counter(DirectedLink link) {
     return counters.computeIfAbsent(link, each -> new Traffic.Counter());
   }
 
-  @Override
-  public long dueNanos(LinkRule rule) {
+  /** Returns when a chunk that is sent now must arrive. */
+  long dueNanos(LinkRule rule) {
     if (!rule.isDelayed()) {
       return Long.MIN_VALUE;
     }
@@ -474,31 +472,30 @@ final class NetworkLoop implements ProxiedConnection.NetworkConditions {
     return System.nanoTime() + rule.delayNanos() + jitter;
   }
 
-  @Override
-  public boolean breaksConnection(LinkRule rule) {
+  /** Returns whether to reset the connection at this chunk. */
+  boolean breaksConnection(LinkRule rule) {
     return rule.resetsPerMillion() > 0
         && random.nextInt(LinkRule.MILLION) < rule.resetsPerMillion();
   }
 
-  @Override
-  public void wakeAt(long dueNanos, ProxiedConnection connection) {
+  /** Schedules a call of {@link ProxiedConnection#timerFired}. */
+  void wakeAt(long dueNanos, ProxiedConnection connection) {
     timers.add(new Timer(dueNanos, connection));
   }
 
-  @Override
-  public void targetEnded() {
+  /** Called when the target has closed or refused a connection. */
+  void targetEnded() {
     // The member may have stopped listening, or be about to.
     needsPoll = true;
     targetEndedNanos = System.nanoTime();
   }
 
-  @Override
-  public void callSeen() {
+  /** Called at the first call on the connection of a client. */
+  void callSeen() {
     hasSeenCall = true;
   }
 
-  @Override
-  public void closed(ProxiedConnection connection) {
+  void closed(ProxiedConnection connection) {
     connections.remove(connection);
   }
 }

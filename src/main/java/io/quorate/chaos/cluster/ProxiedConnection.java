@@ -24,30 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class ProxiedConnection {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
-  /** The network faults that affect a connection. */
-  interface NetworkConditions {
-    LinkRule rule(DirectedLink link);
-
-    Traffic.Counter counter(DirectedLink link);
-
-    /** Returns when a chunk that is sent now must arrive. */
-    long dueNanos(LinkRule rule);
-
-    /** Returns whether to reset the connection at this chunk. */
-    boolean breaksConnection(LinkRule rule);
-
-    /** Schedules a call of {@link ProxiedConnection#timerFired}. */
-    void wakeAt(long dueNanos, ProxiedConnection connection);
-
-    /** Called when the target has closed or refused a connection. */
-    void targetEnded();
-
-    /** Called at the first call on the connection of a client. */
-    void callSeen();
-
-    void closed(ProxiedConnection connection);
-  }
-
   private static final class Side {
     final SocketChannel channel;
     final Pipe in;
@@ -62,7 +38,7 @@ final class ProxiedConnection {
     }
   }
 
-  private final NetworkConditions network;
+  private final NetworkLoop network;
   private final Selector selector;
   private final InetSocketAddress address;
   private final Side dialer;
@@ -79,7 +55,7 @@ final class ProxiedConnection {
    * @param address the address of the target
    */
   ProxiedConnection(
-      NetworkConditions conditions,
+      NetworkLoop conditions,
       Selector selector,
       SocketChannel accepted,
       DirectedLink link,

@@ -12,8 +12,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +41,6 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   private final Harness harness;
   private final List<String> endpoints;
   private final Thread thread = Daemons.named("chaos-faults").newThread(this::injectFaults);
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
   private final List<Fact.Fault> done = new ArrayList<>();
   private @Nullable ChaosException failure;
 
@@ -109,14 +106,9 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     return exception;
   }
 
-  private void change(Runnable what) {
-    lock.lock();
-    try {
-      what.run();
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized void change(Runnable what) {
+    what.run();
+    notifyAll();
   }
 
   /** Returns the end of each error message. */
@@ -130,13 +122,8 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   }
 
   @Override
-  public List<Fact.Fault> done() {
-    lock.lock();
-    try {
-      return List.copyOf(done);
-    } finally {
-      lock.unlock();
-    }
+  public synchronized List<Fact.Fault> done() {
+    return List.copyOf(done);
   }
 
   /** Returns the number of faults that took effect. */
@@ -145,34 +132,24 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   }
 
   @Override
-  public void awaitFaults(int count, Duration within) throws InterruptedException {
+  public synchronized void awaitFaults(int count, Duration within) throws InterruptedException {
     long deadline = System.nanoTime() + within.toNanos();
-    lock.lock();
-    try {
-      while (proven() < count) {
-        throwFailure();
-        long left = deadline - System.nanoTime();
-        if (left <= 0 || !thread.isAlive()) {
-          throw new ChaosException(
-              "%d faults took effect, not %d within %d s:%s%s"
-                  .formatted(proven(), count, within.toSeconds(), faultSummary(), seedAndLogs()),
-              null);
-        }
-        changed.awaitNanos(left);
+    while (proven() < count) {
+      throwFailure();
+      long left = deadline - System.nanoTime();
+      if (left <= 0 || !thread.isAlive()) {
+        throw new ChaosException(
+            "%d faults took effect, not %d within %d s:%s%s"
+                .formatted(proven(), count, within.toSeconds(), faultSummary(), seedAndLogs()),
+            null);
       }
-    } finally {
-      lock.unlock();
+      TimeUnit.NANOSECONDS.timedWait(this, left);
     }
   }
 
-  private void throwFailure() {
-    lock.lock();
-    try {
-      if (failure != null) {
-        throw failure;
-      }
-    } finally {
-      lock.unlock();
+  private synchronized void throwFailure() {
+    if (failure != null) {
+      throw failure;
     }
   }
 

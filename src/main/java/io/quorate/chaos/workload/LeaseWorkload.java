@@ -7,11 +7,12 @@ import io.quorate.chaos.history.Step;
 import io.quorate.client.ClientException;
 import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
+import io.quorate.client.Watcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -55,7 +56,8 @@ final class LeaseWorkload implements Workload {
     try {
       Lease lease = client.client().lease(ttl).toCompletableFuture().join();
       record(lease, key, LeaseChange.GRANTED, remainingNanos(ttl, askedAt));
-      lease.states().subscribe(new LeaseListener(lease, key, askedAt));
+      // The states of a lease never fail.
+      var _ = Watcher.of(lease.states(), new LeaseListener(lease, key, askedAt), _ -> {});
       held.add(new HeldLease(lease, key));
       client.invoke(Request.of(new Step.Write(key, key, lease.id())));
     } catch (CompletionException e) {
@@ -94,7 +96,7 @@ final class LeaseWorkload implements Workload {
   }
 
   /** Records the renewals and the loss of a lease. */
-  private final class LeaseListener implements Flow.Subscriber<LeaseState> {
+  private final class LeaseListener implements Consumer<LeaseState> {
     private final Lease lease;
     private final String key;
 
@@ -108,12 +110,7 @@ final class LeaseWorkload implements Workload {
     }
 
     @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      subscription.request(Long.MAX_VALUE);
-    }
-
-    @Override
-    public void onNext(LeaseState state) {
+    public void accept(LeaseState state) {
       if (state instanceof LeaseState.Held renewed) {
         // The first state is the grant. The client requests each renewal after it has reported the
         // previous state.
@@ -123,13 +120,5 @@ final class LeaseWorkload implements Workload {
         record(lease, key, LeaseChange.LOST, 0);
       }
     }
-
-    @Override
-    public void onError(Throwable failure) {
-      throw new IllegalStateException("states of a lease never fail", failure);
-    }
-
-    @Override
-    public void onComplete() {}
   }
 }

@@ -5,9 +5,9 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.Watcher;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ public final class RecordingWatcher implements AutoCloseable {
   private final HistoryRecorder recorder;
   private final Object lock = new Object();
   private long reached;
-  private volatile @Nullable SignalListener subscriber;
+  private volatile @Nullable Watcher watcher;
   private volatile boolean isClosed;
 
   /**
@@ -54,11 +54,8 @@ public final class RecordingWatcher implements AutoCloseable {
       return;
     }
     recorder.record(new Fact.WatchOpened(recorder.now(), name, member, prefix, from, true));
-    SignalListener next = new SignalListener();
-    subscriber = next;
-    client
-        .watch(Watch.of(OperationMapper.keys(prefix)).at(from).withPrevious().quiet(PROGRESS_AFTER))
-        .subscribe(next);
+    Watch watch = Watch.of(OperationMapper.keys(prefix)).at(from).withPrevious();
+    watcher = client.watch(watch.quiet(PROGRESS_AFTER), this::onSignal, this::onFailure);
   }
 
   /** Returns its name in the history. */
@@ -101,59 +98,35 @@ public final class RecordingWatcher implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    SignalListener last = subscriber;
+    Watcher last = watcher;
     if (last != null) {
-      last.cancel();
+      last.close();
     }
   }
 
-  private final class SignalListener implements Flow.Subscriber<WatchSignal> {
-    private volatile Flow.@Nullable Subscription subscription;
-
-    @Override
-    public void onSubscribe(Flow.Subscription given) {
-      subscription = given;
-      given.request(Long.MAX_VALUE);
-    }
-
-    void cancel() {
-      Flow.Subscription known = subscription;
-      if (known != null) {
-        known.cancel();
-      }
-    }
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      // Record first: whoever waits for this revision may end the run.
-      if (signal instanceof WatchSignal.Changes changes) {
-        recorder.record(
-            new Fact.WatchMessage(
-                recorder.now(),
-                name,
-                signal.revision(),
-                changes.changes().stream().map(OperationMapper::event).toList()));
-      } else if (signal instanceof WatchSignal.Bookmark) {
-        recorder.record(new Fact.WatchMessage(recorder.now(), name, signal.revision(), List.of()));
-      }
-      advance(signal.revision());
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      long compacted =
-          failure instanceof ClientException.Compacted known ? Math.max(1, known.revision()) : 0;
+  private void onSignal(WatchSignal signal) {
+    // Record first: whoever waits for this revision may end the run.
+    if (signal instanceof WatchSignal.Changes changes) {
       recorder.record(
-          new Fact.WatchEnded(recorder.now(), name, RecordingClient.describe(failure), compacted));
-      if (compacted > 0) {
-        advance(compacted - 1);
-        open(compacted);
-      }
+          new Fact.WatchMessage(
+              recorder.now(),
+              name,
+              signal.revision(),
+              changes.changes().stream().map(OperationMapper::event).toList()));
+    } else if (signal instanceof WatchSignal.Bookmark) {
+      recorder.record(new Fact.WatchMessage(recorder.now(), name, signal.revision(), List.of()));
     }
+    advance(signal.revision());
+  }
 
-    @Override
-    public void onComplete() {
-      recorder.record(new Fact.WatchEnded(recorder.now(), name, "complete", 0));
+  private void onFailure(Throwable failure) {
+    long compacted =
+        failure instanceof ClientException.Compacted known ? Math.max(1, known.revision()) : 0;
+    recorder.record(
+        new Fact.WatchEnded(recorder.now(), name, RecordingClient.describe(failure), compacted));
+    if (compacted > 0) {
+      advance(compacted - 1);
+      open(compacted);
     }
   }
 }

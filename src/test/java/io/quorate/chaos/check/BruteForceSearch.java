@@ -2,7 +2,6 @@ package io.quorate.chaos.check;
 
 import io.quorate.chaos.history.Fact.Operation;
 import io.quorate.chaos.history.OperationOutcome;
-import io.quorate.chaos.model.Model;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,11 +13,11 @@ import java.util.Optional;
 final class BruteForceSearch {
   private BruteForceSearch() {}
 
-  static <S> boolean isLinearizable(Model<S> model, List<Operation> operations) {
-    return goesOn(model, model.initial(), operations);
+  static boolean isLinearizable(List<Operation> operations) {
+    return goesOn(Optional.empty(), operations);
   }
 
-  private static <S> boolean goesOn(Model<S> model, S state, List<Operation> left) {
+  private static boolean goesOn(Optional<String> state, List<Operation> left) {
     if (left.stream().allMatch(each -> each.outcome() != OperationOutcome.DONE)) {
       return true;
     }
@@ -31,10 +30,10 @@ final class BruteForceSearch {
       if (next.outcome() == OperationOutcome.REFUSED || mustWait) {
         continue;
       }
-      Optional<S> after = model.step(state, next);
+      Optional<Optional<String>> after = Register.step(state, next);
       List<Operation> rest = new ArrayList<>(left);
       rest.remove(next);
-      if (after.isPresent() && goesOn(model, after.get(), rest)) {
+      if (after.isPresent() && goesOn(after.get(), rest)) {
         return true;
       }
     }

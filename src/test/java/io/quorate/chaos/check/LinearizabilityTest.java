@@ -8,7 +8,6 @@ import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.KeyState;
 import io.quorate.chaos.history.Request;
 import io.quorate.chaos.history.Step;
-import io.quorate.chaos.model.Register;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LinearizabilityTest {
-  private static final Linearizability<?> CHECKER =
-      new Linearizability<>("linearizable", new Register());
+  private static final Linearizability CHECKER = new Linearizability();
 
   private static Finding find(String... lines) {
     return find(HistoryText.history(lines));
@@ -211,7 +209,7 @@ class LinearizabilityTest {
     int broken = 0;
     for (int i = 0; i < 1_500; i++) {
       List<Operation> operations = anything(random, 2 + random.nextInt(5));
-      boolean isLinearizable = BruteForceSearch.isLinearizable(new Register(), operations);
+      boolean isLinearizable = BruteForceSearch.isLinearizable(operations);
       Finding finding = find(new History(List.copyOf(operations)));
       assertThat(finding.verdict())
           .as("%s", operations)
@@ -220,7 +218,7 @@ class LinearizabilityTest {
         held++;
       } else {
         broken++;
-        assertThat(BruteForceSearch.isLinearizable(new Register(), evidence(finding))).isFalse();
+        assertThat(BruteForceSearch.isLinearizable(evidence(finding))).isFalse();
       }
     }
     assertThat(held).isGreaterThan(150);
@@ -295,8 +293,7 @@ class LinearizabilityTest {
     }
     facts.add(HistoryText.operation("r 200 210 get x -> 3"));
     facts.add(HistoryText.operation("r 220 230 get x -> 4"));
-    List<Finding> findings =
-        new Linearizability<>("linearizable", new Register(), 1 << 20).check(new History(facts));
+    List<Finding> findings = new Linearizability(1 << 20).check(new History(facts));
     assertThat(findings.get(0).verdict()).isEqualTo(CheckVerdict.INCONCLUSIVE);
   }
 }

@@ -8,7 +8,6 @@ import io.quorate.chaos.check.Checkers;
 import io.quorate.chaos.check.Finding;
 import io.quorate.chaos.check.Linearizability;
 import io.quorate.chaos.history.HistoryFile;
-import io.quorate.chaos.model.Register;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.chaos.workload.RecordingClient;
 import io.quorate.chaos.workload.Workload;
@@ -93,9 +92,7 @@ final class LongLivedClient implements AutoCloseable {
     try {
       await(client.delete(Delete.of(Interval.prefix("/registers/"))));
       record(client.namespace("/registers/" + ++turn + "/"));
-      List<Finding> findings =
-          new Linearizability<>("single keys are linearizable", new Register())
-              .check(HistoryFile.read(historyFile));
+      List<Finding> findings = new Linearizability().check(HistoryFile.read(historyFile));
       CheckVerdict verdict = Checkers.verdict(findings);
       assertThat(verdict).as("%s", findings).isNotEqualTo(CheckVerdict.BROKEN);
       report.add(Event.LINEARIZABLE_HISTORY, verdict == CheckVerdict.HELD ? 1 : 0);

@@ -1,4 +1,4 @@
-package io.quorate.chaos.model;
+package io.quorate.chaos.check;
 
 import io.quorate.chaos.history.Comparison;
 import io.quorate.chaos.history.Fact.Operation;
@@ -20,16 +20,17 @@ import java.util.stream.Stream;
  * A key as a register with read, write, remove and compare-and-swap by value. It ignores revisions,
  * so it also finds errors of a store that reports wrong ones.
  *
- * <p>The state is the value, or empty while the key does not exist.
+ * <p>This is the sequential specification (Herlihy and Wing, "Linearizability", 1990, section 2).
+ * The state is the value, or empty while the key does not exist.
  */
-public final class Register implements Model<Optional<String>> {
-  @Override
-  public Optional<String> initial() {
-    return Optional.empty();
-  }
+final class Register {
+  private Register() {}
 
-  @Override
-  public Optional<Optional<String>> step(Optional<String> state, Operation operation) {
+  /**
+   * Returns the state after {@code operation}, or empty if its answer does not match {@code state}.
+   * An operation without an answer always matches.
+   */
+  static Optional<Optional<String>> step(Optional<String> state, Operation operation) {
     Request request = operation.request();
     boolean holds = request.compares().stream().allMatch(compare -> holds(compare, state));
     List<Step> steps = holds ? request.success() : request.failure();
@@ -84,8 +85,7 @@ public final class Register implements Model<Optional<String>> {
    * leaves out keys that an operation uses together with others, compares by anything but value or
    * existence, or attaches to a lease, which may remove them.
    */
-  @Override
-  public Map<String, List<Operation>> partition(List<Operation> operations) {
+  static Map<String, List<Operation>> partition(List<Operation> operations) {
     Map<String, List<Operation>> parts = new TreeMap<>();
     Set<String> foreign = new LinkedHashSet<>();
     for (Operation each : operations) {
