@@ -1,14 +1,10 @@
 package io.quorate.client;
 
-import io.quorate.client.flow.BufferedSubscription;
+import io.quorate.client.flow.LatestValue;
 import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
-import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A lease that the client keeps alive. It is renewed after a third of its time to live, until it is
@@ -24,18 +20,17 @@ public final class Lease {
   private final long id;
   private final LeaseRenewer renewer;
   private final ClientFuture<LeaseState.Lost> lost = new ClientFuture<>();
-  private volatile NumberedState state;
-  private final Set<StateSubscription> subscriptions = ConcurrentHashMap.newKeySet();
+  private volatile LeaseState state;
+  private long changes;
+  private final LatestValue<LeaseState> states;
   private volatile long lostAtNanos;
-
-  /** A state with its number, counted from 1. */
-  private record NumberedState(long number, LeaseState state) {}
 
   Lease(long id, Duration ttl, long lostAtNanos, LeaseRenewer renewer) {
     this.id = id;
     this.renewer = renewer;
     this.lostAtNanos = lostAtNanos;
-    this.state = new NumberedState(1, new LeaseState.Held(ttl));
+    this.state = new LeaseState.Held(ttl);
+    this.states = new LatestValue<>(this, () -> changes, () -> state);
   }
 
   /** The lease ID, with which keys are attached. */
@@ -49,7 +44,7 @@ public final class Lease {
   }
 
   boolean isHeldAt(long nanos) {
-    return state.state() instanceof LeaseState.Held && nanos - lostAtNanos < 0;
+    return state instanceof LeaseState.Held && nanos - lostAtNanos < 0;
   }
 
   /** Completes when the lease is lost, even if an I/O thread is blocked. Never fails. */
@@ -62,11 +57,7 @@ public final class Lease {
    * gets only the latest state.
    */
   public Flow.Publisher<LeaseState> states() {
-    return subscriber -> {
-      StateSubscription states = new StateSubscription(subscriber);
-      subscriptions.add(states);
-      states.signalSubscribe();
-    };
+    return states;
   }
 
   /**
@@ -85,62 +76,25 @@ public final class Lease {
 
   void renewed(Duration ttl, long until) {
     lostAtNanos = until;
-    change(new LeaseState.Held(ttl));
+    if (change(new LeaseState.Held(ttl))) {
+      states.changed();
+    }
   }
 
   void lose(LeaseState.Lost how) {
     if (change(how)) {
+      states.end(null);
       lost.complete(how);
     }
   }
 
-  private boolean change(LeaseState next) {
-    if (!isChanged(next)) {
-      return false;
-    }
-    subscriptions.forEach(StateSubscription::emitLatest);
-    return true;
-  }
-
   /** A lost lease never changes its state again. */
-  private synchronized boolean isChanged(LeaseState next) {
-    if (state.state() instanceof LeaseState.Lost) {
+  private synchronized boolean change(LeaseState next) {
+    if (state instanceof LeaseState.Lost) {
       return false;
     }
-    state = new NumberedState(state.number() + 1, next);
+    state = next;
+    changes++;
     return true;
-  }
-
-  /**
-   * One subscription to the states. It remembers the last state that it emitted, so that only the
-   * latest one waits.
-   */
-  private final class StateSubscription extends BufferedSubscription<LeaseState> {
-    private final AtomicLong lastNumber = new AtomicLong();
-
-    StateSubscription(Subscriber<? super LeaseState> subscriber) {
-      super(subscriber);
-    }
-
-    @Override
-    protected void onDemand() {
-      emitLatest();
-    }
-
-    private void emitLatest() {
-      NumberedState now = state;
-      long before = lastNumber.get();
-      if (now.number() > before && hasDemand() && lastNumber.compareAndSet(before, now.number())) {
-        offer(now.state());
-        if (now.state() instanceof LeaseState.Lost) {
-          complete();
-        }
-      }
-    }
-
-    @Override
-    protected void onTerminated() {
-      subscriptions.remove(this);
-    }
   }
 }

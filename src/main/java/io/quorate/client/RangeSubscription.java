@@ -2,12 +2,12 @@ package io.quorate.client;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.client.flow.BufferedSubscription;
 import io.quorate.client.wire.Backoff;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.StreamSubscription;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import java.util.List;
@@ -18,11 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription to the keys of a range. The first page is a unary call, which determines the
  * revision. The rest is one {@code RangeStream}, or more unary pages if the member does not have
- * that method. After a failure it continues behind the last key. Its state changes on the first I/O
- * thread of the client.
+ * that method. After a failure it continues behind the last key.
  */
-final class RangeSubscription extends BufferedSubscription<KeyValue>
-    implements GrpcChannel.Listener {
+final class RangeSubscription
+    extends StreamSubscription<KeyValue, RangeRequest, RangeStreamResponse> {
   /** The subscription fails after this many attempts without a key. */
   private static final int EMPTY_ATTEMPTS_MAX = 20;
 
@@ -31,12 +30,11 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
 
   private static final Backoff REOPEN_BACKOFF = new Backoff(20, 500);
 
-  private final GrpcChannel channel;
   private final Range range;
   private final Pager pager;
-  private @Nullable GrpcStream<RangeRequest, RangeStreamResponse> stream;
   private Source source = Source.FIRST_PAGE;
   private boolean isRequested;
+  private boolean hasReceived;
   private int emptyAttempts;
 
   /** Where the next keys come from. */
@@ -50,28 +48,17 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
   }
 
   RangeSubscription(Subscriber<? super KeyValue> subscriber, GrpcChannel channel, Range range) {
-    super(subscriber);
-    this.channel = channel;
+    super(subscriber, channel, RpcMethods.RANGE_STREAM);
     this.range = range;
     this.pager = new Pager(channel, range);
   }
 
-  void start() {
-    // Before the subscription starts, since it may end before signalSubscribe returns.
-    channel.addListener(this);
-    signalSubscribe();
-  }
-
   @Override
-  protected void onDemand() {
-    channel.execute(this::requestNext);
-  }
-
-  private void requestNext() {
+  protected void requestNext() {
     if (isRequested || !isActive() || !hasDemand()) {
       return;
     }
-    GrpcStream<RangeRequest, RangeStreamResponse> from = stream;
+    GrpcStream<RangeRequest, RangeStreamResponse> from = stream();
     if (source != Source.STREAM) {
       isRequested = true;
       (isBeforeStream() ? pager.first() : pager.next())
@@ -107,70 +94,35 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
     } else if (isBeforeStream()) {
       source = Source.STREAM;
       openStream();
+      repeat(PROBE_MILLIS, this::probeIfSilent);
     } else {
       source = Source.PAGES;
       requestNext();
     }
   }
 
-  private void openStream() {
-    if (isActive()) {
-      isRequested = false;
-      GrpcStream<RangeRequest, RangeStreamResponse> opening =
-          channel.stream(RpcMethods.RANGE_STREAM, new Receiver());
-      stream = opening;
-      channel.open(opening);
-    }
+  @Override
+  protected void onOpen(GrpcStream<RangeRequest, RangeStreamResponse> opened) {
+    hasReceived = true;
+    opened.send(EtcdRequests.range(pager.rest()));
+    opened.halfClose();
+    requestNext();
   }
 
-  private final class Receiver extends GrpcStream.Receiver<RangeRequest, RangeStreamResponse> {
-    private boolean hasReceived = true;
+  @Override
+  protected void onMessage(
+      GrpcStream<RangeRequest, RangeStreamResponse> from, RangeStreamResponse message) {
+    hasReceived = true;
+    onKeys(EtcdResponses.keyValues(message.getRangeResponse().getKvsList()));
+  }
 
-    @Override
-    public void onOpen(GrpcStream<RangeRequest, RangeStreamResponse> opened) {
-      if (opened == stream) {
-        opened.send(EtcdRequests.range(pager.rest()));
-        opened.halfClose();
-        scheduleProbe(opened);
-        requestNext();
-      }
+  /** If a silent member does not respond to the probe, its stream ends and another is opened. */
+  private void probeIfSilent() {
+    GrpcStream<RangeRequest, RangeStreamResponse> active = stream();
+    if (active != null && active.isOpen() && isRequested && !hasReceived) {
+      active.probe();
     }
-
-    @Override
-    public void onMessage(
-        GrpcStream<RangeRequest, RangeStreamResponse> from, RangeStreamResponse message) {
-      hasReceived = true;
-      if (from == stream) {
-        onKeys(EtcdResponses.keyValues(message.getRangeResponse().getKvsList()));
-      }
-    }
-
-    @Override
-    public void onEnd(GrpcStream<RangeRequest, RangeStreamResponse> from, Code code, String text) {
-      if (from == stream) {
-        stream = null;
-        isRequested = false;
-        onStreamEnd(from, code, text);
-      }
-    }
-
-    /**
-     * Probes a silent member. If it does not respond, the stream is cancelled and another one
-     * opened.
-     */
-    private void scheduleProbe(GrpcStream<RangeRequest, RangeStreamResponse> active) {
-      channel.schedule(
-          PROBE_MILLIS,
-          () -> {
-            if (active == stream) {
-              if (isRequested && !hasReceived) {
-                active.probe();
-              }
-              hasReceived = false;
-              scheduleProbe(active);
-            }
-          });
-    }
+    hasReceived = false;
   }
 
   private void onKeys(List<KeyValue> kvs) {
@@ -188,14 +140,11 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
     isRequested = false;
   }
 
-  private void onStreamEnd(
+  @Override
+  protected void onStreamEnd(
       GrpcStream<RangeRequest, RangeStreamResponse> from, Code code, String text) {
-    if (!isActive()) {
-      return;
-    }
-    if (channel.isClosed()) {
-      fail(new ClientException.Closed());
-    } else if (code == Code.OK) {
+    isRequested = false;
+    if (code == Code.OK) {
       complete();
     } else if (code == Code.UNIMPLEMENTED) {
       source = Source.PAGES;
@@ -227,28 +176,11 @@ final class RangeSubscription extends BufferedSubscription<KeyValue>
     }
   }
 
-  @Override
-  protected void onTerminated() {
-    channel.removeListener(this);
-    channel.execute(() -> {
-      GrpcStream<RangeRequest, RangeStreamResponse> dropped = stream;
-      stream = null;
-      if (dropped != null) {
-        dropped.cancel("the subscriber has cancelled");
-      }
-    });
-  }
-
   /** Until the first page has arrived, nothing ties the range to a store. */
   @Override
   public void onStoreReplaced(String why) {
     if (source != Source.FIRST_PAGE) {
       fail(new ClientException.StoreReplaced(why));
     }
-  }
-
-  @Override
-  public void onChannelClosed() {
-    fail(new ClientException.Closed());
   }
 }

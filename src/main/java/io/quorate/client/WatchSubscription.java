@@ -2,18 +2,16 @@ package io.quorate.client;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.client.flow.BufferedSubscription;
 import io.quorate.client.wire.Backoff;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.StreamSubscription;
 import io.quorate.proto.etcd.WatchProgressRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
-import java.util.Optional;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One subscription to a watch. It lists the keys if requested, then opens its own stream, and a new
  * one on any ready member whenever a stream ends. It reads only as much as the subscriber requests,
- * so a slow subscriber holds back the member instead of filling the memory of this process. Its
- * state changes on the first I/O thread of the client.
+ * so a slow subscriber holds back the member instead of filling the memory of this process.
  */
-final class WatchSubscription extends BufferedSubscription<WatchSignal>
-    implements GrpcChannel.Listener {
+final class WatchSubscription extends StreamSubscription<WatchSignal, WatchRequest, WatchResponse> {
   /** The most auth tokens that members may reject one after the other; then the watch fails. */
   private static final int REJECTED_TOKENS_MAX = 5;
 
@@ -38,7 +34,6 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   /** The prefix of some cancel reasons of etcd 3.7.3: a status as Go prints it. */
   private static final Pattern GO_STATUS = Pattern.compile("^rpc error: code = \\w+ desc = ");
 
-  private final GrpcChannel channel;
   private final Watch watch;
   private final Watch.Monitor monitor;
   private WatchCore core;
@@ -46,30 +41,26 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   private @Nullable Pager pager;
   private boolean isFirstPage;
   private boolean isPageRequested;
-  private @Nullable GrpcStream<WatchRequest, WatchResponse> stream;
   private boolean isMessageRequested;
   private int failures;
   private int rejectedTokens;
   private long lastMessageNanos;
-  private Optional<Future<?>> nextCheck = Optional.empty();
 
   WatchSubscription(
       Subscriber<? super WatchSignal> subscriber,
       GrpcChannel channel,
       Watch watch,
       Watch.Monitor monitor) {
-    super(subscriber);
+    super(subscriber, channel, RpcMethods.WATCH);
     this.monitor = monitor;
-    this.channel = channel;
     this.watch = watch;
     this.core = new WatchCore(watch);
   }
 
   /** Starts the watch, even if there is no demand yet. */
-  void start() {
-    // Before the subscription starts, since it may end before signalSubscribe returns.
-    channel.addListener(this);
-    signalSubscribe();
+  @Override
+  public void start() {
+    super.start();
     channel.execute(() -> {
       if (!isActive()) {
         return;
@@ -79,16 +70,12 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
       } else {
         openStream();
       }
-      scheduleCheck();
+      repeat(watch.quiet().toMillis(), this::checkProgress);
     });
   }
 
   @Override
-  protected void onDemand() {
-    channel.execute(this::requestNext);
-  }
-
-  private void requestNext() {
+  protected void requestNext() {
     if (!isActive() || !hasDemand()) {
       return;
     }
@@ -146,15 +133,6 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
 
   // The stream.
 
-  private void openStream() {
-    if (isActive()) {
-      GrpcStream<WatchRequest, WatchResponse> opening =
-          channel.stream(RpcMethods.WATCH, new Receiver());
-      stream = opening;
-      channel.open(opening);
-    }
-  }
-
   private void retryLater(Runnable work) {
     WatchCore retried = core;
     channel.schedule(
@@ -167,44 +145,26 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
   }
 
   private void requestMessage() {
-    GrpcStream<WatchRequest, WatchResponse> from = stream;
+    GrpcStream<WatchRequest, WatchResponse> from = stream();
     if (from != null && from.isOpen() && !isMessageRequested) {
       isMessageRequested = true;
       from.request(1);
     }
   }
 
-  private final class Receiver extends GrpcStream.Receiver<WatchRequest, WatchResponse> {
-    @Override
-    public void onOpen(GrpcStream<WatchRequest, WatchResponse> opened) {
-      if (opened == stream) {
-        opened.send(WatchRequest.newBuilder().setCreateRequest(core.request()).build());
-        // Reads the first response even without demand, since it reports the present revision.
-        isMessageRequested = false;
-        lastMessageNanos = channel.nanoTime();
-        requestMessage();
-      }
-    }
-
-    @Override
-    public void onMessage(GrpcStream<WatchRequest, WatchResponse> from, WatchResponse message) {
-      if (from == stream) {
-        isMessageRequested = false;
-        lastMessageNanos = channel.nanoTime();
-        onResponse(from, message);
-      }
-    }
-
-    @Override
-    public void onEnd(GrpcStream<WatchRequest, WatchResponse> from, Code code, String text) {
-      if (from == stream) {
-        stream = null;
-        onStreamEnd(from, code, text);
-      }
-    }
+  @Override
+  protected void onOpen(GrpcStream<WatchRequest, WatchResponse> opened) {
+    opened.send(WatchRequest.newBuilder().setCreateRequest(core.request()).build());
+    // Reads the first response even without demand, since it reports the present revision.
+    isMessageRequested = false;
+    lastMessageNanos = channel.nanoTime();
+    requestMessage();
   }
 
-  private void onResponse(GrpcStream<WatchRequest, WatchResponse> from, WatchResponse message) {
+  @Override
+  protected void onMessage(GrpcStream<WatchRequest, WatchResponse> from, WatchResponse message) {
+    isMessageRequested = false;
+    lastMessageNanos = channel.nanoTime();
     if (message.getCanceled()) {
       onCanceled(from, message);
       return;
@@ -237,7 +197,7 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     Code unknown =
         message.getCreated() && !reason.isEmpty() ? Code.FAILED_PRECONDITION : Code.UNAVAILABLE;
     Code code = EtcdError.ofText(reason).map(EtcdError::code).orElse(unknown);
-    onStreamEnd(from, code, reason.isEmpty() ? "a member cancelled the watch" : reason);
+    ended(from, code, reason.isEmpty() ? "a member cancelled the watch" : reason);
   }
 
   private void onCompacted(long revision) {
@@ -281,14 +241,8 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     }
   }
 
-  private void onStreamEnd(GrpcStream<WatchRequest, WatchResponse> from, Code code, String text) {
-    if (!isActive()) {
-      return;
-    }
-    if (channel.isClosed()) {
-      fail(new ClientException.Closed());
-      return;
-    }
+  @Override
+  protected void onStreamEnd(GrpcStream<WatchRequest, WatchResponse> from, Code code, String text) {
     RetryDecision.Action next = channel.actionAfter(from, code, text);
     if (next == RetryDecision.Action.REFUSED
         || (next == RetryDecision.Action.AUTHENTICATE && ++rejectedTokens > REJECTED_TOKENS_MAX)) {
@@ -301,20 +255,8 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
 
   // Keep-alive.
 
-  private void scheduleCheck() {
-    nextCheck =
-        channel.schedule(
-            watch.quiet().toMillis(),
-            () -> {
-              if (isActive()) {
-                checkProgress();
-                scheduleCheck();
-              }
-            });
-  }
-
   private void checkProgress() {
-    GrpcStream<WatchRequest, WatchResponse> active = stream;
+    GrpcStream<WatchRequest, WatchResponse> active = stream();
     boolean isQuiet = channel.nanoTime() - lastMessageNanos >= watch.quiet().toNanos();
     if (isQuiet && isInterrupted && active != null && active.isOpen() && core.isMemberBehind()) {
       // A member reports no progress before the start revision, but a new watch has its revision.
@@ -329,28 +271,5 @@ final class WatchSubscription extends BufferedSubscription<WatchSignal>
     if (active != null && !active.isOpen()) {
       setInterrupted(true);
     }
-  }
-
-  private void closeStream(String why) {
-    GrpcStream<WatchRequest, WatchResponse> dropped = stream;
-    stream = null;
-    isMessageRequested = false;
-    if (dropped != null) {
-      dropped.cancel(why);
-    }
-  }
-
-  @Override
-  public void onChannelClosed() {
-    fail(new ClientException.Closed());
-  }
-
-  @Override
-  protected void onTerminated() {
-    channel.removeListener(this);
-    channel.execute(() -> {
-      nextCheck.ifPresent(check -> check.cancel(false));
-      closeStream("the subscriber has cancelled");
-    });
   }
 }

@@ -11,7 +11,10 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.Watcher;
+import io.quorate.client.wire.ClientFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * A barrier: one program holds it, and others wait until it is released. It is held while its key
@@ -55,39 +58,23 @@ public final class Barrier {
    * limit and survives failures of members and connections. Cancel the stage to stop waiting.
    */
   public CompletionStage<Void> await() {
-    ReleaseWatch watch = new ReleaseWatch();
-    client.watch(Watch.of(key).withList()).subscribe(watch);
-    return watch.future;
+    ClientFuture<Void> released = new ClientFuture<>();
+    Consumer<WatchSignal> check =
+        signal -> {
+          if (isRelease(signal)) {
+            released.complete(null);
+          }
+        };
+    Watcher watcher =
+        client.watch(Watch.of(key).withList(), check, released::completeExceptionally);
+    var _ = released.whenComplete((_, _) -> watcher.close());
+    return released;
   }
 
-  /** Waits until the key does not exist. */
-  private static final class ReleaseWatch extends WatchSubscriber {
-    final RecipeFuture<Void> future = new RecipeFuture<>(this::cancel);
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      boolean isOpen =
-          switch (signal) {
-            case WatchSignal.Listing listing -> listing.kvs().isEmpty();
-            // A release counts even if the barrier is held again already.
-            case WatchSignal.Changes changes ->
-                changes.changes().stream().anyMatch(Change::isDelete);
-            case WatchSignal.Bookmark _, WatchSignal.Resync _ -> false;
-          };
-      if (isOpen) {
-        cancel();
-        future.complete(null);
-      }
-    }
-
-    @Override
-    public void onError(Throwable why) {
-      future.completeExceptionally(why);
-    }
-
-    @Override
-    public void onComplete() {
-      onError(new ClientException.Closed());
-    }
+  /** A release counts even if the barrier is held again already. */
+  private static boolean isRelease(WatchSignal signal) {
+    return signal instanceof WatchSignal.Listing listing
+        ? listing.kvs().isEmpty()
+        : signal.changes().stream().anyMatch(Change::isDelete);
   }
 }

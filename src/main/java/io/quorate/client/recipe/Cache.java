@@ -6,20 +6,18 @@ import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
-import io.quorate.client.flow.PullSubscription;
+import io.quorate.client.Watcher;
+import io.quorate.client.flow.LatestValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow.Publisher;
-import java.util.concurrent.Flow.Subscriber;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +44,7 @@ public final class Cache implements AutoCloseable {
 
   private final RecipeFuture<Cache> opened = new RecipeFuture<>(this::close);
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
-  private final Set<CacheSubscription> subscribers = ConcurrentHashMap.newKeySet();
-  private final Feed feed = new Feed();
+  private final CompletableFuture<Watcher> watcher = new CompletableFuture<>();
   // Guarded by {@code core}.
   private final CacheCore core = new CacheCore();
   private final TreeSet<RevisionWaiter> waiters =
@@ -58,6 +55,8 @@ public final class Cache implements AutoCloseable {
   private long version;
   private @Nullable Throwable failure;
   private boolean isEnded;
+  private final LatestValue<Snapshot> snapshots =
+      new LatestValue<>(core, () -> version, core::snapshot);
 
   /** The state of the cache. */
   public enum Standing {
@@ -95,9 +94,9 @@ public final class Cache implements AutoCloseable {
   /** Opens a cache of {@code keys}; see {@link #open(Client, String)}. */
   public static CompletionStage<Cache> open(Client client, Interval keys) {
     Cache cache = new Cache();
-    client
-        .monitoredWatch(Watch.of(keys).withList().quiet(BOOKMARK_AFTER), cache.feed)
-        .subscribe(cache.feed);
+    Watch watch = Watch.of(keys).withList().quiet(BOOKMARK_AFTER);
+    cache.watcher.complete(
+        Watcher.of(client.monitoredWatch(watch, cache.new Feed()), cache::accept, cache::end));
     return cache.opened;
   }
 
@@ -176,18 +175,7 @@ public final class Cache implements AutoCloseable {
    * fails with the reason if it ends otherwise. Each emitted snapshot costs a copy of the map.
    */
   public Publisher<Snapshot> snapshots() {
-    return subscriber -> {
-      CacheSubscription subscription = new CacheSubscription(subscriber);
-      subscribers.add(subscription);
-      subscription.signalSubscribe();
-      boolean isLate;
-      synchronized (core) {
-        isLate = isEnded;
-      }
-      if (isLate) {
-        subscription.end(failure);
-      }
-    };
+    return snapshots;
   }
 
   /**
@@ -217,11 +205,11 @@ public final class Cache implements AutoCloseable {
       remaining = new ArrayList<>(waiters);
       waiters.clear();
     }
-    feed.cancel();
+    var _ = watcher.thenAccept(Watcher::close);
     Throwable reason = failure();
     opened.completeExceptionally(reason);
     remaining.forEach(waiter -> waiter.future.completeExceptionally(reason));
-    subscribers.forEach(subscriber -> subscriber.end(why));
+    snapshots.end(why);
     if (why == null) {
       ended.complete(null);
     } else {
@@ -253,7 +241,7 @@ public final class Cache implements AutoCloseable {
     }
     due.forEach(waiter -> waiter.future.complete(revision));
     if (isChanged) {
-      subscribers.forEach(PullSubscription::drain);
+      snapshots.changed();
     }
   }
 
@@ -264,7 +252,7 @@ public final class Cache implements AutoCloseable {
       }
       version++;
     }
-    subscribers.forEach(PullSubscription::drain);
+    snapshots.changed();
   }
 
   /** A call of {@link #awaitRevision}. The number distinguishes calls for the same revision. */
@@ -285,8 +273,8 @@ public final class Cache implements AutoCloseable {
     }
   }
 
-  /** Receives the signals of the watch. */
-  private final class Feed extends WatchSubscriber implements Watch.Monitor {
+  /** Hears whether the watch is up to date. */
+  private final class Feed implements Watch.Monitor {
     @Override
     public void onInterrupted() {
       setInterrupted(true);
@@ -295,53 +283,6 @@ public final class Cache implements AutoCloseable {
     @Override
     public void onCaughtUp() {
       setInterrupted(false);
-    }
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      accept(signal);
-    }
-
-    @Override
-    public void onError(Throwable why) {
-      end(why);
-    }
-
-    @Override
-    public void onComplete() {
-      end(null);
-    }
-  }
-
-  /** One subscription to the latest content. */
-  private final class CacheSubscription extends PullSubscription<Snapshot> {
-    private long lastVersion = -1;
-
-    CacheSubscription(Subscriber<? super Snapshot> subscriber) {
-      super(subscriber);
-    }
-
-    @Override
-    protected @Nullable Snapshot next() {
-      synchronized (core) {
-        if (lastVersion == version) {
-          return null;
-        }
-        lastVersion = version;
-        return core.snapshot();
-      }
-    }
-
-    @Override
-    protected boolean isEmpty() {
-      synchronized (core) {
-        return lastVersion == version;
-      }
-    }
-
-    @Override
-    protected void onTerminated() {
-      subscribers.remove(this);
     }
   }
 }

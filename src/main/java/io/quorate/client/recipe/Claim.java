@@ -11,9 +11,11 @@ import io.quorate.client.LeaseState;
 import io.quorate.client.LeaseState.Reason;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
+import io.quorate.client.Watcher;
 import io.quorate.client.flow.Attempts;
 import io.quorate.client.wire.ClientFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ final class Claim {
   private final Lease lease;
   private final Predicate<KeyValue> isOwn;
   private final ClientFuture<LeaseState.Lost> lost = new ClientFuture<>();
-  private volatile @Nullable KeyWatch keyWatch;
+  private final AtomicInteger failures = new AtomicInteger();
   private volatile @Nullable Throwable refusal;
 
   private Claim(Client client, Bytes key, long fence, Lease lease, Predicate<KeyValue> isOwn) {
@@ -49,8 +51,8 @@ final class Claim {
   static Claim watch(
       Client client, Bytes key, long fence, Lease lease, long revision, Predicate<KeyValue> isOwn) {
     Claim claim = new Claim(client, key, fence, lease, isOwn);
-    lease.lost().thenAccept(claim::lose);
-    claim.follow(Watch.of(key).at(revision + 1), 0);
+    lease.lost().thenAccept(claim.lost::complete);
+    claim.follow(Watch.of(key).at(revision + 1));
     return claim;
   }
 
@@ -101,29 +103,16 @@ final class Claim {
 
   /** Ends the claim because its key is gone. */
   void onGone() {
-    if (lose(new LeaseState.Lost(Reason.GONE, "key " + key + " was deleted or replaced"))) {
+    if (lost.complete(
+        new LeaseState.Lost(Reason.GONE, "key " + key + " was deleted or replaced"))) {
       release();
     }
   }
 
-  private boolean lose(LeaseState.Lost how) {
-    boolean isFirst = lost.complete(how);
-    KeyWatch watch = keyWatch;
-    if (watch != null) {
-      watch.cancel();
-    }
-    return isFirst;
-  }
-
-  private void follow(Watch from, int failures) {
-    if (lost.isDone()) {
-      return;
-    }
-    KeyWatch watch = new KeyWatch(failures);
-    keyWatch = watch;
-    client.watch(from).subscribe(watch);
-    if (lost.isDone()) {
-      watch.cancel();
+  private void follow(Watch from) {
+    if (!lost.isDone()) {
+      Watcher watcher = client.watch(from, this::onSignal, this::onFailure);
+      var _ = lost.thenRun(watcher::close);
     }
   }
 
@@ -131,50 +120,30 @@ final class Claim {
     return kv.createRevision() == fence && isOwn.test(kv);
   }
 
-  private final class KeyWatch extends WatchSubscriber {
-    private int failures;
-
-    KeyWatch(int failures) {
-      this.failures = failures;
-    }
-
-    @Override
-    public void onNext(WatchSignal signal) {
-      failures = 0;
-      boolean isThere =
-          switch (signal) {
-            case WatchSignal.Listing listing -> listing.kvs().stream().anyMatch(Claim.this::isSame);
+  private void onSignal(WatchSignal signal) {
+    failures.set(0);
+    boolean isThere =
+        signal instanceof WatchSignal.Listing listing
+            ? listing.kvs().stream().anyMatch(this::isSame)
             // The create revision of a deletion is 0.
-            case WatchSignal.Changes changes ->
-                changes.changes().stream().map(Change::kv).allMatch(Claim.this::isSame);
-            case WatchSignal.Bookmark _, WatchSignal.Resync _ -> true;
-          };
-      if (!isThere) {
-        onGone();
-      }
+            : signal.changes().stream().map(Change::kv).allMatch(this::isSame);
+    if (!isThere) {
+      onGone();
     }
+  }
 
-    @Override
-    public void onError(Throwable why) {
-      if (why instanceof ClientException.Closed) {
-        lose(new LeaseState.Lost(Reason.CLOSED, "the client was closed"));
-      } else if (Retries.isCurable(why)) {
-        // The deletion may be among the compacted changes, so the next watch begins with a list.
-        int next = failures + 1;
-        Attempts.backOff(next, () -> follow(Watch.of(key).withList(), next));
-      } else if (!lost.isDone()) {
-        // A holder that cannot see its key must not rely on it. The expiry gives it time to stop.
-        refusal = why;
-        lose(
-            new LeaseState.Lost(
-                Reason.UNRENEWED, "cannot watch key " + key + ": " + why.getMessage()));
-        lease.abandon();
-      }
-    }
-
-    @Override
-    public void onComplete() {
-      onError(new ClientException.Unavailable("the watch ended"));
+  private void onFailure(Throwable why) {
+    if (why instanceof ClientException.Closed) {
+      lost.complete(new LeaseState.Lost(Reason.CLOSED, "the client was closed"));
+    } else if (Retries.isCurable(why)) {
+      // The deletion may be among the compacted changes, so the next watch begins with a list.
+      Attempts.backOff(failures.incrementAndGet(), () -> follow(Watch.of(key).withList()));
+    } else if (!lost.isDone()) {
+      // A holder that cannot see its key must not rely on it. The expiry gives it time to stop.
+      refusal = why;
+      String text = "cannot watch key " + key + ": " + why.getMessage();
+      lost.complete(new LeaseState.Lost(Reason.UNRENEWED, text));
+      lease.abandon();
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow.Subscriber;
 import java.util.concurrent.Flow.Subscription;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
   private final Map<Bytes, KeyValue> candidates = new HashMap<>();
   private final Queue<Leader> leaders = new ArrayDeque<>();
   private @Nullable Leader lastLeader;
-  private final Feed feed = new Feed();
+  private final CompletableFuture<Subscription> feed = new CompletableFuture<>();
   private boolean isRequested;
 
   LeaderSubscription(Subscriber<? super Leader> subscriber) {
@@ -36,7 +37,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
 
   void start(Client client, Watch watch) {
     signalSubscribe();
-    client.watch(watch).subscribe(feed);
+    client.watch(watch).subscribe(new Feed());
   }
 
   @Override
@@ -44,7 +45,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
     Subscription subscription;
     synchronized (this) {
       Leader next = leaders.poll();
-      subscription = feed.subscription();
+      subscription = feed.getNow(null);
       if (next != null || isRequested || subscription == null) {
         return next;
       }
@@ -61,9 +62,10 @@ final class LeaderSubscription extends PullSubscription<Leader> {
   }
 
   /** Receives changes of the candidates, one signal at a time. */
-  private final class Feed extends WatchSubscriber {
+  private final class Feed implements Subscriber<WatchSignal> {
     @Override
-    void onSubscribed(Subscription given) {
+    public void onSubscribe(Subscription given) {
+      feed.complete(given);
       drain();
     }
 
@@ -129,6 +131,6 @@ final class LeaderSubscription extends PullSubscription<Leader> {
 
   @Override
   protected void onTerminated() {
-    feed.cancel();
+    var _ = feed.thenAccept(Subscription::cancel);
   }
 }

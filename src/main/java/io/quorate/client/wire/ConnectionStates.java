@@ -2,20 +2,20 @@ package io.quorate.client.wire;
 
 import io.quorate.client.ConnectionState;
 import io.quorate.client.ConnectionState.Status;
-import io.quorate.client.flow.PullSubscription;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import io.quorate.client.flow.LatestValue;
 import java.util.concurrent.Flow;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a channel, and a publisher of its changes. A slow subscriber gets only the latest
  * state. Thread-safe.
  */
 public final class ConnectionStates implements Flow.Publisher<ConnectionState> {
-  private final Set<StateSubscription> subscriptions = ConcurrentHashMap.newKeySet();
   private volatile ConnectionState current =
       new ConnectionState(Status.CONNECTING, "no endpoint was dialled yet");
+
+  @SuppressWarnings("EnumOrdinal") // Any number for each status will do.
+  private final LatestValue<ConnectionState> states =
+      new LatestValue<>(this, () -> current.status().ordinal(), this::current);
 
   /** The present state. */
   public ConnectionState current() {
@@ -29,53 +29,15 @@ public final class ConnectionStates implements Flow.Publisher<ConnectionState> {
       }
       current = new ConnectionState(status, detail);
     }
-    for (StateSubscription subscription : subscriptions) {
-      subscription.refresh();
+    if (status == Status.CLOSED) {
+      states.end(null);
+    } else {
+      states.changed();
     }
   }
 
   @Override
   public void subscribe(Flow.Subscriber<? super ConnectionState> subscriber) {
-    StateSubscription subscription = new StateSubscription(subscriber);
-    subscriptions.add(subscription);
-    subscription.signalSubscribe();
-    subscription.refresh();
-  }
-
-  private final class StateSubscription extends PullSubscription<ConnectionState> {
-    private volatile @Nullable Status emitted;
-
-    StateSubscription(Flow.Subscriber<? super ConnectionState> subscriber) {
-      super(subscriber);
-    }
-
-    void refresh() {
-      if (current.status() == Status.CLOSED) {
-        end(null);
-      } else {
-        drain();
-      }
-    }
-
-    @Override
-    protected @Nullable ConnectionState next() {
-      ConnectionState now = current;
-      return now.status() == emitted ? null : take(now);
-    }
-
-    private ConnectionState take(ConnectionState now) {
-      emitted = now.status();
-      return now;
-    }
-
-    @Override
-    protected boolean isEmpty() {
-      return current.status() == emitted;
-    }
-
-    @Override
-    protected void onTerminated() {
-      subscriptions.remove(this);
-    }
+    states.subscribe(subscriber);
   }
 }
