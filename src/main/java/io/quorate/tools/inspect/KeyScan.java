@@ -1,6 +1,7 @@
 package io.quorate.tools.inspect;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
@@ -83,17 +84,17 @@ public final class KeyScan {
             request.getFrom(),
             request.getLimit(),
             request.getRevision());
-    byte[] separator =
-        request.getSeparator().isEmpty() ? new byte[] {'/'} : request.getSeparator().toByteArray();
+    Bytes given = bytes(request.getSeparator());
+    BytePattern separator = new BytePattern(given.isEmpty() ? Bytes.utf8("/") : given, false);
     ChildrenResponse.Builder response = ChildrenResponse.newBuilder().setHeader(scan.header);
     scan.run(pair -> {
-      int at = indexOf(pair.getKey().toByteArray(), separator, scan.prefix.size());
-      if (at < 0) {
+      int end = separator.endIn(bytes(pair.getKey()), scan.prefix.size());
+      if (end == BytePattern.ABSENT) {
         response.addChildren(Child.newBuilder().setKey(summary(pair, -1)));
         scan.page.add(pair.getKey().size());
         return after(pair);
       }
-      ByteString child = pair.getKey().substring(0, at + separator.length);
+      ByteString child = pair.getKey().substring(0, end);
       response.addChildren(Child.newBuilder().setPrefix(child));
       scan.page.add(child.size());
       return Interval.prefix(bytes(child)).end();
@@ -111,13 +112,12 @@ public final class KeyScan {
             request.getFrom(),
             request.getLimit(),
             request.getRevision());
-    byte[] part = folded(request.getPart(), request.getIgnoreCase());
+    BytePattern part = new BytePattern(bytes(request.getPart()), request.getIgnoreCase());
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(scan.header);
     scan.run(pair -> {
-      byte[] key = folded(pair.getKey(), request.getIgnoreCase());
-      if (indexOf(key, part, scan.prefix.size()) >= 0) {
+      if (part.endIn(bytes(pair.getKey()), scan.prefix.size()) != BytePattern.ABSENT) {
         response.addKeys(summary(pair, -1));
-        scan.page.add(key.length);
+        scan.page.add(pair.getKey().size());
       }
       return after(pair);
     });
@@ -180,25 +180,6 @@ public final class KeyScan {
   private static int commonLength(List<KeyValue> sorted) {
     return Arrays.mismatch(
         sorted.get(0).getKey().toByteArray(), sorted.get(sorted.size() - 1).getKey().toByteArray());
-  }
-
-  private static int indexOf(byte[] key, byte[] part, int from) {
-    for (int at = from; at + part.length <= key.length; at++) {
-      if (Arrays.equals(key, at, at + part.length, part, 0, part.length)) {
-        return at;
-      }
-    }
-    return -1;
-  }
-
-  private static byte[] folded(ByteString text, boolean ignoresCase) {
-    byte[] bytes = text.toByteArray();
-    for (int i = 0; ignoresCase && i < bytes.length; i++) {
-      if (bytes[i] >= 'A' && bytes[i] <= 'Z') {
-        bytes[i] = (byte) (bytes[i] - 'A' + 'a');
-      }
-    }
-    return bytes;
   }
 
   /** Describes a key without its value; {@code valueBytes} is -1 if the size is unknown. */

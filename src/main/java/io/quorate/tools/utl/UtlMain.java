@@ -1,5 +1,6 @@
 package io.quorate.tools.utl;
 
+import io.quorate.node.datadir.DataDirException;
 import io.quorate.platform.process.CommandRunner;
 import io.quorate.platform.process.PlatformText;
 import io.quorate.tools.cli.CommandException;
@@ -15,6 +16,7 @@ import io.quorate.tools.utl.offline.HashKvCommand;
 import io.quorate.tools.utl.offline.RepairCommand;
 import io.quorate.tools.utl.offline.VerifyCommand;
 import io.quorate.tools.utl.snapshot.SnapshotCommand;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -33,6 +36,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "quorate utl",
     mixinStandardHelpOptions = true,
+    sortOptions = false,
+    scope = ScopeType.INHERIT,
     synopsisSubcommandLabel = "COMMAND",
     description = {
       "Saves, backs up and restores a cluster. Imports a store from etcd,",
@@ -87,7 +92,7 @@ public final class UtlMain implements Runnable {
     return PlatformText.refusal(input);
   }
 
-  /** Executes the command, and returns its exit code. */
+  /** Executes the command, and returns its exit code. The writers must flush each line. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     CommandLine line = new CommandLine(new UtlMain());
     line.setUsageHelpWidth(HELP_COLUMNS);
@@ -95,15 +100,16 @@ public final class UtlMain implements Runnable {
     line.setErr(err);
     line.setParameterExceptionHandler((e, given) -> refused(err, text(e), Exit.ERROR));
     line.setExecutionExceptionHandler((e, command, parsed) ->
-        e instanceof CommandException refusal
-            ? refused(err, String.valueOf(e.getMessage()), refusal.exit())
-            : refused(err, e.toString(), Exit.ERROR));
+        switch (e) {
+          case CommandException refusal -> refused(err, "" + e.getMessage(), refusal.exit());
+          case IOException _, DataDirException _ -> refused(err, "" + e.getMessage(), Exit.ERROR);
+          default -> refused(err, e.toString(), Exit.ERROR);
+        });
     return CommandRunner.execute(line, args);
   }
 
   private static int refused(PrintWriter err, String why, int exit) {
     err.println("Error: " + why);
-    err.flush();
     return exit;
   }
 

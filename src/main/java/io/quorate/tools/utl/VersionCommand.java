@@ -25,6 +25,5 @@ final class VersionCommand implements Runnable {
     PrintWriter out = spec.commandLine().getOut();
     out.println("etcdutl version: " + EtcdVersion.RELEASE);
     out.println("API version: " + EtcdVersion.API);
-    out.flush();
   }
 }

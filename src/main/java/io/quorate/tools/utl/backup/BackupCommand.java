@@ -28,7 +28,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,8 +38,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl backup}. */
 @Command(
     name = "backup",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     subcommands = {BackupListCommand.class, BackupVerifyCommand.class, BackupRestoreCommand.class},
     description = {
       "Backs up a cluster: first a base snapshot, then incrementally the changes since the last",
@@ -132,7 +130,6 @@ public final class BackupCommand implements Callable<Integer> {
   private void print(PrintWriter to, String line) {
     to.println(
         every.isPresent() ? Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line : line);
-    to.flush();
   }
 
   private Retention.Flags retention() {
@@ -145,17 +142,28 @@ public final class BackupCommand implements Callable<Integer> {
         keepFor.map(age -> age.equals("0") ? Duration.ZERO : TimeSpan.parse("--keep-for", age)));
   }
 
-  private void repeat(Backup backup, BackupClients clients, Retention.Flags kept, Duration pause)
-      throws BackupException {
-    PrintWriter err = spec.commandLine().getErr();
-    try (BackupSchedule schedule =
-        new BackupSchedule(
-            pause,
-            () -> backUpOrReconnect(backup, clients, kept),
-            failure -> print(err, "Error: " + failure))) {
-      schedule.await();
-    } catch (ExecutionException e) {
-      throw new BackupException("backups have stopped: " + e.getCause(), e);
+  /** Runs until it is interrupted. A failure is reported, and the next backup makes up for it. */
+  private void repeat(Backup backup, BackupClients clients, Retention.Flags kept, Duration pause) {
+    Thread self = Thread.currentThread();
+    long period = pause.toNanos();
+    for (long due = System.nanoTime(); !self.isInterrupted(); ) {
+      try {
+        backUpOrReconnect(backup, clients, kept);
+      } catch (IOException | RuntimeException e) {
+        // Whoever stops a backup expects it to fail.
+        if (!self.isInterrupted()) {
+          print(
+              spec.commandLine().getErr(),
+              "Error: " + (e instanceof IOException ? e.getMessage() : e));
+        }
+      }
+      // Of the turns that a long backup has delayed, only the last is taken.
+      due += Math.max(1, (System.nanoTime() - due) / period) * period;
+      try {
+        TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
+      } catch (InterruptedException e) {
+        self.interrupt();
+      }
     }
   }
 

@@ -6,8 +6,6 @@ import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.Listing;
 import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RetentionFile;
-import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.Exit;
 import io.quorate.tools.utl.flags.TimeSpan;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,8 +24,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl backup list}. */
 @Command(
     name = "list",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {"Lists the revisions and times that can be restored, one line per base.", ""})
 final class BackupListCommand implements Callable<Integer> {
   private static final String ROW = "%-16s  %-24s  %-24s  %12s  %12s  %5s  %s%n";
@@ -43,7 +39,7 @@ final class BackupListCommand implements Callable<Integer> {
   private Optional<String> ageMax = Optional.empty();
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
       Listing listing = target.files(open).listing();
@@ -60,14 +56,11 @@ final class BackupListCommand implements Callable<Integer> {
             1 + chain.changes().size(),
             chain.last().name());
       }
-      out.flush();
       printRetention(open, listing, chains);
       if (ageMax.isPresent()) {
         checkAge(chains, TimeSpan.parse("--max-age", ageMax.get()));
       }
       return 0;
-    } catch (IOException e) {
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -87,7 +80,6 @@ final class BackupListCommand implements Callable<Integer> {
         .filter(listing::isMarked)
         .forEach(base -> err.println(base.markText()));
     chains.forEach(chain -> chain.gap().ifPresent(err::println));
-    err.flush();
   }
 
   private static void checkAge(List<Chain> chains, Duration most) throws BackupException {

@@ -33,8 +33,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl backup restore}. */
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Restores a revision or a point in time, or a snapshot file, into a data directory. The new",
       "cluster starts above all revisions that were used before, so clients list their keys again.",
@@ -83,7 +81,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
     Optional<Path> file = target.file();
     long restored = file.isPresent() ? restoreSnapshot(file.get()) : restoreBackup();
     spec.commandLine().getOut().println("restored revision " + restored);
-    spec.commandLine().getOut().flush();
   }
 
   private long restoreSnapshot(Path file) throws BackupException {
@@ -131,7 +128,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   private void note(String line) {
     spec.commandLine().getErr().println(line);
-    spec.commandLine().getErr().flush();
   }
 
   private Optional<RestorePoint.Users> choice() throws BackupException {

@@ -17,8 +17,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl backup verify}. */
 @Command(
     name = "verify",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Verifies all backups by restoring them into a temporary directory.",
       "All changes are replayed on their base, and the keys are compared with the fingerprints",
@@ -61,7 +59,6 @@ final class BackupVerifyCommand implements Callable<Integer> {
         out.println(
             "revisions %d to %d of %s are %s"
                 .formatted(chain.base().revision(), chain.revision(), chain.base().time(), result));
-        out.flush();
       }
       if (bad > 0) {
         throw new BackupException(bad + " of " + chains.size() + " backups cannot be restored");

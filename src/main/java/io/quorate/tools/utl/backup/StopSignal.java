@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class StopSignal {
   /** Less than the 30 s that Kubernetes gives a pod. */
-  static final long STOP_SECONDS_MAX = 20;
+  private static final long STOP_SECONDS_MAX = 20;
 
   /** The work of a command. */
   interface Work {

@@ -169,7 +169,6 @@ public final class NewMember {
       err.printf(
           "restored member %s of cluster %s in %s%n",
           MemberIdentity.hex(identity.memberId()), MemberIdentity.hex(identity.clusterId()), dir);
-      err.flush();
     } catch (DataDirException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {

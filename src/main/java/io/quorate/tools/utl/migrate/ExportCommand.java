@@ -19,8 +19,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl export}. */
 @Command(
     name = "export",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Writes a snapshot file for etcd.",
       "\"etcdutl snapshot restore\" accepts it, with all revisions, leases, alarms, users"
@@ -47,7 +45,7 @@ public final class ExportCommand implements Callable<Integer> {
   private boolean skipHashCheck;
 
   @Override
-  public Integer call() {
+  public Integer call() throws DataDirException {
     if (paths.size() != 2) {
       throw new CommandException(Exit.BAD_ARGUMENTS, "export requires exactly two arguments");
     }
@@ -56,15 +54,10 @@ public final class ExportCommand implements Callable<Integer> {
     Path file = Path.of(paths.get(1));
     try {
       new EtcdExport(Path.of(paths.get(0)), skipHashCheck, file, bar::show).run();
-    } catch (DataDirException e) {
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {
       bar.end();
-      err.flush();
     }
-    PrintWriter out = spec.commandLine().getOut();
-    out.println("Snapshot saved at " + file);
-    out.flush();
+    spec.commandLine().getOut().println("Snapshot saved at " + file);
     return 0;
   }
 }

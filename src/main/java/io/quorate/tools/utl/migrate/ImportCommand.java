@@ -21,8 +21,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl import}. */
 @Command(
     name = "import",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Creates the data directory of a member from an etcd store.",
       "SOURCE is a snapshot of Quorate or etcd 3.5 to 3.7, also compressed with gzip or zip, or",

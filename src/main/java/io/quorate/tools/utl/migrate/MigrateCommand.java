@@ -24,8 +24,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl migrate}. */
 @Command(
     name = "migrate",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Replicates a running cluster to a copy of it, until clients can switch over.",
       "Start it first. Then start the copy from a snapshot of the source: imported from etcd, or",
@@ -168,19 +166,12 @@ public final class MigrateCommand implements Callable<Integer> {
       say("equal at %s: point the clients to %s".formatted(last, String.join(",", to)));
       // On standard error, so that the last line of the output stays the result.
       PrintWriter err = spec.commandLine().getErr();
-      migration.keepLeases(
-          () -> enters.getAndSet(0) > 0,
-          line -> {
-            err.println(line);
-            err.flush();
-          });
+      migration.keepLeases(() -> enters.getAndSet(0) > 0, err::println);
     }
   }
 
   private void say(String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+    spec.commandLine().getOut().println(line);
   }
 
   private static Client open(Access access) {

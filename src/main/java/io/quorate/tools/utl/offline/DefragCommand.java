@@ -19,8 +19,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl defrag}. */
 @Command(
     name = "defrag",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Defragments the store of a stopped member, returning free space to the file system.",
       "It temporarily needs space for a second copy of the store.",
@@ -45,7 +43,6 @@ public final class DefragCommand implements Callable<Integer> {
       err.println(
           "defragmented %s: %s before, %s after"
               .formatted(dataDir, HumanBytes.of(sizes.before()), HumanBytes.of(sizes.after())));
-      err.flush();
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(

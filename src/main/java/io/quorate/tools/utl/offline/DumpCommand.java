@@ -23,8 +23,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl dump}. */
 @Command(
     name = "dump",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Prints the log or the store of a stopped member, or a snapshot.",
       "Each line holds one entry or row. Passwords are omitted.",
@@ -52,7 +50,7 @@ public final class DumpCommand implements Callable<Integer> {
   private boolean isDecoded;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, DataDirException {
     String what = arguments.isEmpty() ? "" : arguments.get(0);
     if (!what.equals("log") && !what.equals("store")) {
       throw new CommandException(Exit.BAD_ARGUMENTS, "dump requires log or store, and a path");
@@ -60,20 +58,14 @@ public final class DumpCommand implements Callable<Integer> {
     Path path = Arguments.onlyPath(arguments.subList(1, arguments.size()));
     PrintWriter out = spec.commandLine().getOut();
     Dump dump = new Dump(out, parsedFormat(), isDecoded);
-    try {
-      if (what.equals("store") && !Files.isDirectory(path)) {
-        try (NativeFile file = NativeFile.of(path)) {
-          dump.store(file.path());
-        }
-      } else {
-        dumpMember(dump, what, path);
+    if (what.equals("store") && !Files.isDirectory(path)) {
+      try (NativeFile file = NativeFile.of(path)) {
+        dump.store(file.path());
       }
-      out.flush();
-      return 0;
-    } catch (DataDirException | IOException e) {
-      out.flush();
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    } else {
+      dumpMember(dump, what, path);
     }
+    return 0;
   }
 
   private void dumpMember(Dump dump, String what, Path path) throws IOException, DataDirException {
@@ -84,7 +76,6 @@ public final class DumpCommand implements Callable<Integer> {
         dump.store(member.storeFile());
         PrintWriter err = spec.commandLine().getErr();
         member.missingInStoreFile().ifPresent(line -> err.println("Warning: " + line));
-        err.flush();
       }
     }
   }

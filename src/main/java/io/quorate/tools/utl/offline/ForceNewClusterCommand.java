@@ -1,8 +1,6 @@
 package io.quorate.tools.utl.offline;
 
 import io.quorate.node.datadir.DataDirException;
-import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.utl.flags.Arguments;
 import java.io.IOException;
@@ -33,16 +31,13 @@ public final class ForceNewClusterCommand implements Callable<Integer> {
   private List<String> paths = new ArrayList<>();
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, DataDirException {
     try (MemberFiles member = MemberFiles.open(Arguments.onlyPath(paths))) {
       Path request = member.requestForceNew();
       PrintWriter out = spec.commandLine().getOut();
       out.println("start the member with its usual flags; it then removes all other members");
       out.println("to cancel before that, delete " + request);
-      out.flush();
       return 0;
-    } catch (DataDirException | IOException e) {
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 }

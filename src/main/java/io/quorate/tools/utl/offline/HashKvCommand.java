@@ -26,8 +26,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl hashkv}. */
 @Command(
     name = "hashkv",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Prints the hash of all keys and their history.",
       "Reads a snapshot or the data of a stopped member. Members with the same data report the"
@@ -50,18 +48,15 @@ public final class HashKvCommand implements Callable<Integer> {
   private String revision = "";
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException, DataDirException {
     long last = Arguments.signed("rev", revision);
     String format = options.format();
     Path path = Arguments.onlyPath(files);
     try {
       spec.commandLine().getOut().println(HashKvText.of(hash(path, last), format));
-      spec.commandLine().getOut().flush();
       return 0;
     } catch (EtcdException e) {
       throw new CommandException(Exit.ERROR, e.text().replaceFirst("^etcdserver: ", ""), e);
-    } catch (DataDirException | IOException e) {
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -76,7 +71,6 @@ public final class HashKvCommand implements Callable<Integer> {
       if (revision == 0) {
         PrintWriter err = spec.commandLine().getErr();
         member.missingInStoreFile().ifPresent(line -> err.println("Warning: " + line));
-        err.flush();
       }
       return hash;
     }

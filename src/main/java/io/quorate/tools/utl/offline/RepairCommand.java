@@ -21,8 +21,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl repair}. */
 @Command(
     name = "repair",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Repairs a member with a damaged log or store, so that it can start again.",
       "Prints each step and the data that it loses beforehand. Keeps what it removes in",
@@ -53,11 +51,9 @@ public final class RepairCommand implements Callable<Integer> {
       if (repair.steps().isEmpty()) {
         out.println("nothing is damaged");
       } else if (!dryRun) {
-        out.flush();
         repair.execute();
         out.println("done");
       }
-      out.flush();
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);

@@ -47,7 +47,6 @@ public final class VerifyCommand implements Callable<Integer> {
       Verification result = verify(path);
       PrintWriter out = spec.commandLine().getOut();
       result.found().forEach(out::println);
-      out.flush();
       if (!result.damage().isEmpty()) {
         throw new CommandException(Exit.ERROR, String.join("; ", result.damage()));
       }

@@ -19,8 +19,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl snapshot restore}. */
 @Command(
     name = "restore",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Restores a snapshot into the data directory of one member of a new cluster. Run it for each",
       "member with the same file, and with the flags that the member will start with.",

@@ -25,8 +25,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl snapshot save}. */
 @Command(
     name = "save",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Saves a snapshot of one member, with all writes that it has applied. The member needs no",
       "leader, except for a login with a password. Environment variables such as",
@@ -90,9 +88,7 @@ final class SaveCommand implements Callable<Integer> {
     } finally {
       bar.end();
     }
-    PrintWriter out = spec.commandLine().getOut();
-    out.println("Snapshot saved at " + file);
-    out.flush();
+    spec.commandLine().getOut().println("Snapshot saved at " + file);
     return 0;
   }
 

@@ -22,8 +22,6 @@ import picocli.CommandLine.Spec;
 /** {@code quorate utl snapshot status}. */
 @Command(
     name = "status",
-    mixinStandardHelpOptions = true,
-    sortOptions = false,
     description = {
       "Shows hash, revision, number of keys, size and version of a snapshot. Reads the whole file,",
       "and verifies all checksums."
@@ -37,7 +35,7 @@ final class StatusCommand implements Callable<Integer> {
   @Mixin private ToolOptions options = new ToolOptions();
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     if (files.size() != 1) {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "snapshot status requires exactly one argument");
@@ -46,17 +44,11 @@ final class StatusCommand implements Callable<Integer> {
     String format = options.format();
     StatusText.check(format);
     PrintWriter err = spec.commandLine().getErr();
-    ProgressBar bar = ProgressBar.of(err, "reading");
-    try {
-      SnapshotFile.SnapshotStatus facts = new AnySnapshot(path, false).status(bar::show);
-      bar.end();
-      PrintWriter out = spec.commandLine().getOut();
-      out.println(StatusText.of(facts, format));
-      out.flush();
-      return 0;
-    } catch (IOException e) {
-      bar.end();
-      throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
+    SnapshotFile.SnapshotStatus facts;
+    try (ProgressBar bar = ProgressBar.of(err, "reading")) {
+      facts = new AnySnapshot(path, false).status(bar::show);
     }
+    spec.commandLine().getOut().println(StatusText.of(facts, format));
+    return 0;
   }
 }
