@@ -1,6 +1,7 @@
 package io.quorate.base;
 
 import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -108,7 +109,6 @@ public final class GoNumbers {
 
   /** The id with 16 hexadecimal digits, as leases are printed. */
   public static String paddedHex(long id) {
-    String digits = Long.toHexString(id);
-    return "0".repeat(Long.SIZE / 4 - digits.length()) + digits;
+    return HexFormat.of().toHexDigits(id);
   }
 }

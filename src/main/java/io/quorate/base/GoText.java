@@ -2,6 +2,7 @@ package io.quorate.base;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
@@ -38,11 +39,11 @@ public final class GoText {
     } else if (isKept || isPrintable(c)) {
       to.appendCodePoint(c);
     } else if (c < 0x80 || RawText.isEscape(c)) {
-      appendHex(to.append("\\x"), c & 0xff, 2);
+      to.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
     } else if (c < 0x10000) {
-      appendHex(to.append("\\u"), c, 4);
+      to.append("\\u").append(HexFormat.of().toHexDigits((char) c));
     } else {
-      appendHex(to.append("\\U"), c, 8);
+      to.append("\\U").append(HexFormat.of().toHexDigits(c));
     }
   }
 
@@ -63,11 +64,6 @@ public final class GoText {
           false;
       default -> true;
     };
-  }
-
-  private static void appendHex(StringBuilder to, int number, int digits) {
-    String hex = Integer.toHexString(number);
-    to.append("0".repeat(digits - hex.length())).append(hex);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.quorate.flags;
 
 import io.quorate.base.BadValueException;
+import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
 import java.util.List;
 import java.util.Map;
@@ -93,8 +94,8 @@ public final class FeatureGates {
 
   private static boolean isTrue(String name, String value) throws BadValueException {
     try {
-      return FlagSyntax.parseBool(value);
-    } catch (BadValueException e) {
+      return GoNumbers.parseBool(value);
+    } catch (NumberFormatException e) {
       throw new BadValueException(
           String.format(
               "invalid value of %s=%s, err: strconv.ParseBool: parsing %s: invalid syntax",

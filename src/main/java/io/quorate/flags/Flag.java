@@ -1,5 +1,6 @@
 package io.quorate.flags;
 
+import static io.quorate.base.GoNumbers.BASE_BY_PREFIX;
 import static io.quorate.flags.Flag.Kind.BOOL;
 import static io.quorate.flags.Flag.Kind.DURATION;
 import static io.quorate.flags.Flag.Kind.INT;
@@ -12,6 +13,8 @@ import static io.quorate.flags.Flag.Support.QUORATE_ONLY;
 import static io.quorate.flags.Flag.Support.WITHOUT_EFFECT;
 
 import io.quorate.base.BadValueException;
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
 import io.quorate.net.urls.EtcdUrl;
 import java.util.Locale;
@@ -455,12 +458,23 @@ public enum Flag {
 
     /** Refuses the values that etcd refuses, with the same message. */
     public void check(String value) throws BadValueException {
+      try {
+        parse(value);
+      } catch (NumberFormatException e) {
+        String why = String.valueOf(e.getMessage());
+        boolean isTooLarge = this != DURATION && why.endsWith(GoNumbers.OUT_OF_RANGE);
+        throw new BadValueException(
+            this == UINT32 ? why : isTooLarge ? GoNumbers.OUT_OF_RANGE : "parse error");
+      }
+    }
+
+    private void parse(String value) throws BadValueException {
       switch (this) {
-        case BOOL -> FlagSyntax.parseBool(value);
-        case UINT -> FlagSyntax.parseUnsigned(value);
-        case UINT32 -> FlagSyntax.parseUnsigned32(value);
-        case INT -> FlagSyntax.parseSigned(value);
-        case DURATION -> checkDuration(value);
+        case BOOL -> GoNumbers.parseBool(value);
+        case UINT -> GoNumbers.parseUnsigned(value, BASE_BY_PREFIX);
+        case UINT32 -> GoNumbers.parseUnsigned(value, BASE_BY_PREFIX, Integer.SIZE);
+        case INT -> GoNumbers.parse(value, BASE_BY_PREFIX);
+        case DURATION -> GoDuration.parse(value);
         case URLS -> {
           if (!value.isEmpty()) {
             EtcdUrl.parseList(value);
@@ -492,14 +506,6 @@ public enum Flag {
         if (!STAGE_NAMES.contains(stage)) {
           throw new BadValueException("invalid value " + GoText.quote(stage));
         }
-      }
-    }
-
-    private static void checkDuration(String value) throws BadValueException {
-      try {
-        FlagSyntax.parseDuration(value);
-      } catch (BadValueException e) {
-        throw new BadValueException("parse error");
       }
     }
   }
@@ -598,14 +604,13 @@ public enum Flag {
     }
     try {
       return switch (kind) {
-        case BOOL -> FlagSyntax.parseBool(value) == FlagSyntax.parseBool(defaultValue);
+        case BOOL -> GoNumbers.parseBool(value) == GoNumbers.parseBool(defaultValue);
         case UINT, UINT32, INT ->
-            FlagSyntax.parseSigned(value) == FlagSyntax.parseSigned(defaultValue);
-        case DURATION ->
-            FlagSyntax.parseDuration(value).equals(FlagSyntax.parseDuration(defaultValue));
+            GoNumbers.parse(value, BASE_BY_PREFIX) == GoNumbers.parse(defaultValue, BASE_BY_PREFIX);
+        case DURATION -> GoDuration.parse(value).equals(GoDuration.parse(defaultValue));
         case STRING, URLS, ORIGINS, STATE, GATES, STAGES, FALLBACK -> false;
       };
-    } catch (BadValueException e) {
+    } catch (NumberFormatException e) {
       return false;
     }
   }

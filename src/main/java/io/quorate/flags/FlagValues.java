@@ -1,6 +1,8 @@
 package io.quorate.flags;
 
 import io.quorate.base.BadValueException;
+import io.quorate.base.GoDuration;
+import io.quorate.base.GoNumbers;
 import io.quorate.net.urls.EtcdUrl;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,33 +84,23 @@ public final class FlagValues {
     return value.isEmpty() && flag.kind() == Flag.Kind.URLS ? flag.defaultValue() : value;
   }
 
-  /** The value as a number, or the default. */
+  /** The value as a number, or the default. Users mean "no limit" by one above a long's range. */
   public long number(Flag flag) {
-    try {
-      return flag.kind() == Flag.Kind.INT
-          ? FlagSyntax.parseSigned(text(flag))
-          : FlagSyntax.parseUnsigned(text(flag));
-    } catch (BadValueException e) {
-      throw unchecked(flag, e);
+    if (flag.kind() == Flag.Kind.INT) {
+      return GoNumbers.parse(text(flag), GoNumbers.BASE_BY_PREFIX);
     }
+    long unsigned = GoNumbers.parseUnsigned(text(flag), GoNumbers.BASE_BY_PREFIX);
+    return unsigned < 0 ? Long.MAX_VALUE : unsigned;
   }
 
   /** The value as a boolean, or the default. */
   public boolean isTrue(Flag flag) {
-    try {
-      return FlagSyntax.parseBool(text(flag));
-    } catch (BadValueException e) {
-      throw unchecked(flag, e);
-    }
+    return GoNumbers.parseBool(text(flag));
   }
 
   /** The value as a duration, or the default. */
   public Duration duration(Flag flag) {
-    try {
-      return FlagSyntax.parseDuration(text(flag));
-    } catch (BadValueException e) {
-      throw unchecked(flag, e);
-    }
+    return GoDuration.parse(text(flag));
   }
 
   /** Like {@link #duration}, but a negative value means zero. */

@@ -10,7 +10,6 @@ import io.quorate.node.request.PendingProposals;
 import io.quorate.node.request.PendingReads;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
 /**
@@ -34,25 +34,25 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
   private final PendingReads reads;
   private final Duration slowApply;
 
-  private final Counter leaderChanges = new Counter();
-  private final Counter heartbeatsLate = new Counter();
-  private final Counter slowApplies = new Counter();
-  private final Counter promotions = new Counter();
-  private final Map<String, Counter> failedPromotions = new ConcurrentSkipListMap<>();
+  private final LongAdder leaderChanges = new LongAdder();
+  private final LongAdder heartbeatsLate = new LongAdder();
+  private final LongAdder slowApplies = new LongAdder();
+  private final LongAdder promotions = new LongAdder();
+  private final Map<String, LongAdder> failedPromotions = new ConcurrentSkipListMap<>();
 
-  private final Counter ranges = new Counter();
-  private final Counter puts = new Counter();
-  private final Counter putBytes = new Counter();
-  private final Counter deletes = new Counter();
-  private final Counter txns = new Counter();
+  private final LongAdder ranges = new LongAdder();
+  private final LongAdder puts = new LongAdder();
+  private final LongAdder putBytes = new LongAdder();
+  private final LongAdder deletes = new LongAdder();
+  private final LongAdder txns = new LongAdder();
 
-  private final Counter leasesGranted = new Counter();
-  private final Counter leasesRevoked = new Counter();
-  private final Counter leasesRenewed = new Counter();
-  private final Counter leasesExpired = new Counter();
+  private final LongAdder leasesGranted = new LongAdder();
+  private final LongAdder leasesRevoked = new LongAdder();
+  private final LongAdder leasesRenewed = new LongAdder();
+  private final LongAdder leasesExpired = new LongAdder();
   private final Histogram leaseTtl = Histogram.exponentialOfWhole(24);
 
-  private final Counter walBytes = new Counter();
+  private final LongAdder walBytes = new LongAdder();
   private final Histogram walWrite = Histogram.exponential(0.001, 14);
   private final Histogram walSync = Histogram.exponential(0.001, 14);
   private final Histogram commit = Histogram.exponential(0.001, 14);
@@ -61,7 +61,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
   private final Histogram hash = Histogram.exponential(0.01, 15);
   private final Histogram hashOfRevision = Histogram.exponential(0.01, 15);
 
-  private final Counter compactedRows = new Counter();
+  private final LongAdder compactedRows = new LongAdder();
   private final Histogram compactionStep = Histogram.exponentialMillis(1, 13);
   private final Histogram compaction = Histogram.exponentialMillis(100, 14);
 
@@ -102,7 +102,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
 
   @Override
   public void promotionFailed(String reason) {
-    failedPromotions.computeIfAbsent(reason, first -> new Counter()).increment();
+    failedPromotions.computeIfAbsent(reason, first -> new LongAdder()).increment();
   }
 
   // ---- the state machine
@@ -179,7 +179,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
 
   /** The number of ranges so far. */
   long ranges() {
-    return ranges.value();
+    return ranges.sum();
   }
 
   // ---- leases
@@ -291,11 +291,11 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
         MetricsText.Type.COUNTER,
         "Failed learner promotions by this member.");
     failedPromotions.forEach(
-        (reason, count) -> page.sample(MetricsText.labels("Reason", reason), count.value()));
+        (reason, count) -> page.sample(MetricsText.labels("Reason", reason), count.sum()));
   }
 
   private void writeDisk(MetricsText page) {
-    page.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", walBytes.value())
+    page.gauge("etcd_disk_wal_write_bytes_total", "Bytes written to the log.", walBytes.sum())
         .histogram("etcd_disk_wal_write_duration_seconds", "Duration of log writes.", walWrite)
         .histogram("etcd_disk_wal_fsync_duration_seconds", "Duration of log fsyncs.", walSync)
         .histogram(
@@ -320,7 +320,7 @@ public final class NodeMetrics implements MetricsSource, MemberChanges.Promotion
         .gauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes",
             "Keys and values put since the start, in bytes.",
-            putBytes.value())
+            putBytes.sum())
         .gauge(
             "etcd_debugging_mvcc_db_compaction_last",
             "Unix time at which the last compaction finished; 0 if none has run since startup.",

@@ -4,7 +4,6 @@ import com.sun.management.GarbageCollectionNotificationInfo;
 import io.quorate.base.Heap;
 import io.quorate.net.http.ClientConnections;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.platform.threads.Daemons;
@@ -17,6 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import javax.management.JMException;
 import javax.management.Notification;
@@ -55,9 +55,9 @@ final class HeapBreaker implements MetricsSource {
   private final ClientConnections clients;
   private final long heapBytes;
   private final LongSupplier liveBytes;
-  private final Counter trips = new Counter();
+  private final LongAdder trips = new LongAdder();
   private final AtomicBoolean isOpen = new AtomicBoolean();
-  private final Counter collections = new Counter();
+  private final LongAdder collections = new LongAdder();
   private final ScheduledExecutorService thread;
   private volatile long toleratedBytes;
 

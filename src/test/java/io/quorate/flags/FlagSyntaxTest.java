@@ -3,12 +3,29 @@ package io.quorate.flags;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.base.BadValueException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagSyntaxTest {
+  private final FlagValues values = new FlagValues();
+
+  private Flag set(Flag.Kind kind, String text) throws BadValueException {
+    Flag flag = Stream.of(Flag.values()).filter(each -> each.kind() == kind).findFirst().get();
+    values.put(flag, text);
+    return flag;
+  }
+
+  private long number(Flag.Kind kind, String text) throws BadValueException {
+    return values.number(set(kind, text));
+  }
+
+  private boolean isTrue(String text) throws BadValueException {
+    return values.isTrue(set(Flag.Kind.BOOL, text));
+  }
 
   @ParameterizedTest
   @CsvSource({
@@ -23,33 +40,33 @@ class FlagSyntaxTest {
     "18446744073709551615,9223372036854775807"
   })
   void readsUnsignedNumbersInEveryNotationOfGo(String text, long number) throws Exception {
-    assertThat(FlagSyntax.parseUnsigned(text)).isEqualTo(number);
+    assertThat(number(Flag.Kind.UINT, text)).isEqualTo(number);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "-1", "+1", "1.5", "1_", "_1", "09", "0x", " 1", "1k"})
   void refusesMalformedUnsignedNumbers(String text) {
-    assertThatThrownBy(() -> FlagSyntax.parseUnsigned(text)).hasMessage("parse error");
+    assertThatThrownBy(() -> Flag.Kind.UINT.check(text)).hasMessage("parse error");
   }
 
   @Test
   void reportsNumbersOutOfRange() {
-    assertThatThrownBy(() -> FlagSyntax.parseUnsigned("18446744073709551616"))
+    assertThatThrownBy(() -> Flag.Kind.UINT.check("18446744073709551616"))
         .hasMessage("value out of range");
-    assertThatThrownBy(() -> FlagSyntax.parseSigned("9223372036854775808"))
+    assertThatThrownBy(() -> Flag.Kind.INT.check("9223372036854775808"))
         .hasMessage("value out of range");
   }
 
   @Test
   void readsSignedNumbers() throws Exception {
-    assertThat(FlagSyntax.parseSigned("-1")).isEqualTo(-1);
-    assertThat(FlagSyntax.parseSigned("-0x8000000000000000")).isEqualTo(Long.MIN_VALUE);
+    assertThat(number(Flag.Kind.INT, "-1")).isEqualTo(-1);
+    assertThat(number(Flag.Kind.INT, "-0x8000000000000000")).isEqualTo(Long.MIN_VALUE);
   }
 
   @Test
   void readsTheBooleansOfGoAndNoOthers() throws Exception {
-    assertThat(FlagSyntax.parseBool("T")).isTrue();
-    assertThat(FlagSyntax.parseBool("0")).isFalse();
-    assertThatThrownBy(() -> FlagSyntax.parseBool("yes")).hasMessage("parse error");
+    assertThat(isTrue("T")).isTrue();
+    assertThat(isTrue("0")).isFalse();
+    assertThatThrownBy(() -> Flag.Kind.BOOL.check("yes")).hasMessage("parse error");
   }
 }

@@ -2,12 +2,12 @@ package io.quorate.net.grpc;
 
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.GoText;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The metrics of all RPCs, under the names of grpc-go's Prometheus interceptors and of etcd.
@@ -29,7 +29,7 @@ public final class CallMetrics implements MetricsSource {
 
   private final boolean extensive;
   private final MethodMetrics.Traffic traffic =
-      new MethodMetrics.Traffic(new Counter(), new Counter());
+      new MethodMetrics.Traffic(new LongAdder(), new LongAdder());
   private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
 
   /**

@@ -1,9 +1,9 @@
 package io.quorate.net.grpc;
 
 import io.quorate.base.EtcdError.Code;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import io.quorate.platform.metrics.MetricsText;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 final class MethodMetrics {
   private final String labels;
   private final Traffic traffic;
-  private final Counter started = new Counter();
-  private final Counter received = new Counter();
-  private final Counter sent = new Counter();
-  private final Counter[] handled = new Counter[Code.values().length];
+  private final LongAdder started = new LongAdder();
+  private final LongAdder received = new LongAdder();
+  private final LongAdder sent = new LongAdder();
+  private final LongAdder[] handled = new LongAdder[Code.values().length];
   private final @Nullable Histogram handling;
   private volatile boolean initialized;
 
@@ -26,7 +26,7 @@ final class MethodMetrics {
    * @param received from clients
    * @param sent to clients
    */
-  record Traffic(Counter received, Counter sent) {}
+  record Traffic(LongAdder received, LongAdder sent) {}
 
   /**
    * @param labels as {@link MetricsText#labels} formats them
@@ -37,7 +37,7 @@ final class MethodMetrics {
     this.traffic = traffic;
     this.handling = handling;
     for (int i = 0; i < handled.length; i++) {
-      handled[i] = new Counter();
+      handled[i] = new LongAdder();
     }
   }
 
@@ -98,13 +98,13 @@ final class MethodMetrics {
   }
 
   void writeHandling(MetricsText page) {
-    if (handling != null && (initialized || started.value() > 0)) {
+    if (handling != null && (initialized || started.sum() > 0)) {
       page.samples(labels, handling);
     }
   }
 
-  private void writeCounter(MetricsText page, String sampleLabels, Counter counter) {
-    long value = counter.value();
+  private void writeCounter(MetricsText page, String sampleLabels, LongAdder counter) {
+    long value = counter.sum();
     if (initialized || value > 0) {
       page.sample(sampleLabels, value);
     }

@@ -1,10 +1,10 @@
 package io.quorate.net.peer;
 
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 
 /**
@@ -58,7 +58,7 @@ public final class PeerMetrics implements MetricsSource {
     peers.forEach((id, peer) -> page.sample(pair(id), peer.usesCallback() ? 1 : 0));
     page.family(
         "etcd_network_disconnected_peers_total", MetricsText.Type.COUNTER, "Peer disconnections.");
-    peers.forEach((id, peer) -> page.sample(pair(id), peer.disconnects.value()));
+    peers.forEach((id, peer) -> page.sample(pair(id), peer.disconnects.sum()));
     page.family(
         "etcd_network_peer_round_trip_time_seconds",
         MetricsText.Type.HISTOGRAM,
@@ -73,9 +73,9 @@ public final class PeerMetrics implements MetricsSource {
       String name,
       String help,
       String label,
-      Function<PeerTraffic, Counter> counter) {
+      Function<PeerTraffic, LongAdder> counter) {
     page.family(name, MetricsText.Type.COUNTER, help);
-    peers.forEach((id, peer) -> page.sample(label(label, id), counter.apply(peer).value()));
+    peers.forEach((id, peer) -> page.sample(label(label, id), counter.apply(peer).sum()));
   }
 
   private void writeSnapshots(

@@ -1,20 +1,20 @@
 package io.quorate.net.peer;
 
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.Histogram;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /** The counters of the traffic between this member and one peer. Thread-safe. */
 final class PeerTraffic {
   private static final long NO_HEARTBEAT = 0;
 
-  final Counter sentBytes = new Counter();
-  final Counter receivedBytes = new Counter();
-  final Counter sentFailures = new Counter();
-  final Counter receivedFailures = new Counter();
-  final Counter disconnects = new Counter();
+  final LongAdder sentBytes = new LongAdder();
+  final LongAdder receivedBytes = new LongAdder();
+  final LongAdder sentFailures = new LongAdder();
+  final LongAdder receivedFailures = new LongAdder();
+  final LongAdder disconnects = new LongAdder();
   final Histogram roundTrip = Histogram.exponential(0.0001, 16);
   final SnapshotCounters sending = new SnapshotCounters();
   final SnapshotCounters receiving = new SnapshotCounters();
@@ -24,8 +24,8 @@ final class PeerTraffic {
 
   /** Snapshots in one direction. */
   static final class SnapshotCounters {
-    final Counter arrived = new Counter();
-    final Counter failed = new Counter();
+    final LongAdder arrived = new LongAdder();
+    final LongAdder failed = new LongAdder();
     final AtomicInteger inFlight = new AtomicInteger();
     final Histogram duration = Histogram.exponential(0.1, 10);
 

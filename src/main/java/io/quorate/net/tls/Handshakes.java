@@ -1,7 +1,6 @@
 package io.quorate.net.tls;
 
 import io.quorate.base.Heap;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.platform.threads.Cores;
 import io.quorate.platform.threads.Daemons;
@@ -14,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The threads and the memory for the TLS handshakes of one kind of port. Thread-safe.
@@ -61,7 +61,7 @@ public final class Handshakes {
   private final Set<Handshake> running = new HashSet<>();
   private final NavigableSet<Handshake> waiting =
       new TreeSet<>(Comparator.comparingLong(handshake -> handshake.arrival));
-  private final Counter abandoned = new Counter();
+  private final LongAdder abandoned = new LongAdder();
   private long waitingBytes;
 
   /**
@@ -107,7 +107,7 @@ public final class Handshakes {
     page.counter(
         "quorate_tls_handshakes_abandoned_total",
         "TLS handshakes whose client closed the connection first.",
-        abandoned.value());
+        abandoned.sum());
   }
 
   private record Task(long order, Runnable work) implements Runnable, Comparable<Task> {

@@ -20,7 +20,6 @@ import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.storage.lmdb.CorruptStoreException;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
@@ -78,7 +78,7 @@ public final class CorruptionChecker implements MetricsSource {
   private final boolean mayRebuild;
   private final AtomicBoolean awaitsSnapshot;
   private final AtomicBoolean failing = new AtomicBoolean();
-  private final Counter repairs = new Counter();
+  private final LongAdder repairs = new LongAdder();
   private long target;
   // The last index at which all members had the same digest.
   private volatile long compared;
@@ -238,7 +238,7 @@ public final class CorruptionChecker implements MetricsSource {
     page.gauge("quorate_quarantined", "Whether the store is in quarantine.", quarantined ? 1 : 0)
         .family("quorate_repairs_total", MetricsText.Type.COUNTER, "Repairs of the store.")
         .sample(MetricsText.labels("kind", "rebuild"), mayRebuild ? 0 : 1)
-        .sample(MetricsText.labels("kind", "snapshot"), repairs.value());
+        .sample(MetricsText.labels("kind", "snapshot"), repairs.sum());
     scrub.writeTo(page);
   }
 

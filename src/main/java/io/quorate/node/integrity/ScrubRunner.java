@@ -7,7 +7,6 @@ import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.platform.threads.LinkageErrors;
@@ -19,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 
 /**
@@ -53,8 +53,8 @@ final class ScrubRunner implements MetricsSource {
   private final Scrub scrub;
   private final LmdbStore disk;
   private final MemberThreads threads;
-  private final Counter steps = new Counter();
-  private final Counter passes = new Counter();
+  private final LongAdder steps = new LongAdder();
+  private final LongAdder passes = new LongAdder();
   private volatile long revisionReached;
   private volatile long passedSeconds;
   private volatile boolean urgent;

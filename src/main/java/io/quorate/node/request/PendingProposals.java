@@ -12,7 +12,6 @@ import io.quorate.core.statemachine.StateMachine;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.HeapUse;
-import io.quorate.platform.metrics.Counter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,6 +21,7 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,7 @@ public final class PendingProposals {
   private final long timeoutNanos;
   private final LongSupplier windowBytes;
   private final RaftInbox inbox;
-  private final Counter failed = new Counter();
+  private final LongAdder failed = new LongAdder();
 
   /**
    * @param memberId makes ids unique among members
@@ -216,7 +216,7 @@ public final class PendingProposals {
   }
 
   /** Counts proposals that were not appended, and those with an unknown outcome. */
-  public Counter failures() {
+  public LongAdder failures() {
     return failed;
   }
 

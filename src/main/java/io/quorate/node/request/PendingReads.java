@@ -2,7 +2,6 @@ package io.quorate.node.request;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
-import io.quorate.platform.metrics.Counter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ public final class PendingReads {
   private final Executor executor;
   private final long timeoutNanos;
   private final Deque<Batch> confirmed = new ArrayDeque<>();
-  private final Counter slow = new Counter();
+  private final LongAdder slow = new LongAdder();
   private volatile boolean immediate;
   private @Nullable Batch asked;
   private long nextContext;
@@ -69,7 +69,7 @@ public final class PendingReads {
   /**
    * Counts time-outs: one for each round that times out, and one for each queued read that does.
    */
-  public Counter slowRounds() {
+  public LongAdder slowRounds() {
     return slow;
   }
 

@@ -5,6 +5,7 @@ import java.math.BigDecimal;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Writes a page of metrics in the text format of Prometheus, version 0.0.4: families, each with a
@@ -57,8 +58,8 @@ public final class MetricsText {
   }
 
   /** Writes a family with one counter. */
-  public MetricsText counter(String name, String help, Counter counter) {
-    return counter(name, help, counter.value());
+  public MetricsText counter(String name, String help, LongAdder counter) {
+    return counter(name, help, counter.sum());
   }
 
   /** Writes a family with one counter, whose value is {@code value}. */

@@ -5,7 +5,6 @@ import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.StreamMethod;
 import io.quorate.net.grpc.UnaryHandler;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.server.config.AdmissionSettings;
@@ -13,6 +12,7 @@ import io.quorate.server.rpc.Rpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -162,7 +162,7 @@ public final class AdmissionControl implements MetricsSource {
 
   /** Logs when a class begins and ceases to refuse calls. */
   private static void log(CostClass each) {
-    long refused = each.gate.refused().value();
+    long refused = each.gate.refused().sum();
     boolean refuses = refused != each.refused;
     if (refuses && !each.refuses) {
       describe(LOG.atWarn(), each, refused).log("rejecting calls because too many are queued");
@@ -194,9 +194,10 @@ public final class AdmissionControl implements MetricsSource {
     classes.forEach(each -> page.sample(labels(each), value.apply(each.gate).longValue()));
   }
 
-  private void counter(MetricsText page, String name, String help, Function<Gate, Counter> value) {
+  private void counter(
+      MetricsText page, String name, String help, Function<Gate, LongAdder> value) {
     page.family("quorate_admission_" + name, MetricsText.Type.COUNTER, help);
-    classes.forEach(each -> page.sample(labels(each), value.apply(each.gate).value()));
+    classes.forEach(each -> page.sample(labels(each), value.apply(each.gate).sum()));
   }
 
   private static String labels(CostClass each) {

@@ -1,9 +1,9 @@
 package io.quorate.server.admission;
 
-import io.quorate.platform.metrics.Counter;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The budget of one class of calls, and the queue in front of it. A call that finds room costs two
@@ -26,8 +26,8 @@ final class Gate implements Budget {
   private final long budget;
   private final AtomicLong left;
   private final Executor threads;
-  private final Counter queued = new Counter();
-  private final Counter refused = new Counter();
+  private final LongAdder queued = new LongAdder();
+  private final LongAdder refused = new LongAdder();
   // Guarded by this.
   private final FairQueue<Waiter> queue;
   // The length of the queue.
@@ -128,12 +128,12 @@ final class Gate implements Budget {
   }
 
   /** Counts the calls that had to wait. */
-  Counter queued() {
+  LongAdder queued() {
     return queued;
   }
 
   /** Counts the calls that were refused; whoever refuses one counts it. */
-  Counter refused() {
+  LongAdder refused() {
     return refused;
   }
 }

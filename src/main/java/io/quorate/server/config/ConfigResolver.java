@@ -1,11 +1,10 @@
 package io.quorate.server.config;
 
-import io.quorate.base.BadValueException;
+import io.quorate.base.GoDuration;
 import io.quorate.base.GoText;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.flags.FeatureGates;
 import io.quorate.flags.Flag;
-import io.quorate.flags.FlagSyntax;
 import io.quorate.flags.FlagValues;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.config.NodeSettings;
@@ -368,12 +367,12 @@ public final class ConfigResolver {
         long number = Long.parseLong(given);
         return mode == AutoCompaction.Mode.REVISION ? number : TimeUnit.HOURS.toNanos(number);
       }
-      long nanos = FlagSyntax.parseDuration(given).toNanos();
+      long nanos = GoDuration.parse(given).toNanos();
       if (nanos < 0) {
         LOG.warn("--auto-compaction-retention is negative; auto-compaction is off");
       }
       return Math.max(0, nanos);
-    } catch (BadValueException e) {
+    } catch (NumberFormatException e) {
       throw ConfigException.start("error parsing CompactionRetention: " + e.getMessage());
     }
   }

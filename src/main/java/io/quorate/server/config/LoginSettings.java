@@ -1,8 +1,7 @@
 package io.quorate.server.config;
 
-import io.quorate.base.BadValueException;
+import io.quorate.base.GoDuration;
 import io.quorate.flags.Flag;
-import io.quorate.flags.FlagSyntax;
 import io.quorate.flags.FlagValues;
 import io.quorate.platform.log.FieldLogger;
 import java.nio.file.InvalidPathException;
@@ -120,8 +119,8 @@ public record LoginSettings(Tokens tokens, int bcryptCost) {
           options.getOrDefault(METHOD, ""),
           file(options, PUBLIC_KEY, workingDir),
           file(options, PRIVATE_KEY, workingDir),
-          ttl.isEmpty() ? TTL_DEFAULT : FlagSyntax.parseDuration(ttl));
-    } catch (BadValueException | InvalidPathException e) {
+          ttl.isEmpty() ? TTL_DEFAULT : GoDuration.parse(ttl));
+    } catch (NumberFormatException | InvalidPathException e) {
       throw invalid(String.valueOf(e.getMessage()));
     }
   }

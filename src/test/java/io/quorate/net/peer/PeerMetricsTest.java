@@ -36,7 +36,7 @@ class PeerMetricsTest extends PeerFixture {
     traffic.opened(false);
     traffic.heartbeatAnswered(1_000_000_000);
     assertThat(traffic.roundTrip.count()).isZero();
-    assertThat(traffic.disconnects.value()).isEqualTo(1);
+    assertThat(traffic.disconnects.sum()).isEqualTo(1);
   }
 
   @Test
@@ -78,8 +78,8 @@ class PeerMetricsTest extends PeerFixture {
                     "etcd_network_snapshot_receive_failures{From=\"1\"} 1\n",
                     "etcd_network_snapshot_receive_inflights_total{From=\"1\"} 0\n");
           });
-      assertThat(b.links.metrics().of(1).receivedBytes.value()).isGreaterThan(30_000);
-      assertThat(a.links.metrics().of(2).sentBytes.value()).isGreaterThanOrEqualTo(30_000);
+      assertThat(b.links.metrics().of(1).receivedBytes.sum()).isGreaterThan(30_000);
+      assertThat(a.links.metrics().of(2).sentBytes.sum()).isGreaterThanOrEqualTo(30_000);
     }
   }
 }

@@ -334,8 +334,8 @@ class PeerTransportTest extends PeerFixture {
               b.links.send(heartbeat(2, 1, 1));
               return !a.messages.isEmpty() && !b.messages.isEmpty();
             });
-        assertThat(a.links.metrics().of(2).disconnects.value()).isZero();
-        assertThat(b.links.metrics().of(1).disconnects.value()).isZero();
+        assertThat(a.links.metrics().of(2).disconnects.sum()).isZero();
+        assertThat(b.links.metrics().of(1).disconnects.sum()).isZero();
       }
     }
   }

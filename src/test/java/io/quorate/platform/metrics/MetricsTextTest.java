@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.testkit.ArabicDigits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -20,7 +21,7 @@ class MetricsTextTest {
 
   @Test
   void writesOneHeaderForEachFamilyBeforeItsSamples() {
-    Counter counter = new Counter();
+    LongAdder counter = new LongAdder();
     counter.increment();
     counter.add(2);
     page.gauge("a", "An a.", -5).counter("b_total", "B.", counter);

@@ -296,7 +296,7 @@ class AdmissionControlTest {
     assertThat(first.isDone()).isFalse();
     assertThat(second.refusal).isEqualTo(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     assertThat(second.comeBackMillis).isPositive();
-    assertThat(full.refused().value()).isEqualTo(1);
+    assertThat(full.refused().sum()).isEqualTo(1);
   }
 
   @Test

@@ -8,7 +8,6 @@ import io.quorate.base.Heap;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Permissions;
 import io.quorate.platform.log.FieldLogger;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.server.ops.log.RotatedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -50,8 +50,8 @@ final class AuditFile {
   private final Path path;
   private final long bytesMax;
   private final RotatedFiles old;
-  private final Counter written = new Counter();
-  private final Counter dropped = new Counter();
+  private final LongAdder written = new LongAdder();
+  private final LongAdder dropped = new LongAdder();
 
   // Guarded by this: the queue, and the number of lines that were dropped since it began.
   private List<Line> queue = new ArrayList<>();
@@ -210,12 +210,12 @@ final class AuditFile {
   }
 
   /** Counts the lines that were written, without the marks. */
-  Counter written() {
+  LongAdder written() {
     return written;
   }
 
   /** Counts the lines that were dropped. */
-  Counter dropped() {
+  LongAdder dropped() {
     return dropped;
   }
 }

@@ -1,7 +1,6 @@
 package io.quorate.server.ops.http;
 
 import io.quorate.net.grpc.HttpRoutes;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +25,8 @@ final class HealthChecks {
   private static final class NamedCheck {
     private final String name;
     private final HealthCheck check;
-    private final Counter passed = new Counter();
-    private final Counter failed = new Counter();
+    private final LongAdder passed = new LongAdder();
+    private final LongAdder failed = new LongAdder();
     private volatile boolean passing;
 
     NamedCheck(String name, HealthCheck check) {
@@ -48,7 +48,7 @@ final class HealthChecks {
     }
 
     boolean hasRun() {
-      return passed.value() + failed.value() > 0;
+      return passed.sum() + failed.sum() > 0;
     }
   }
 
@@ -132,10 +132,10 @@ final class HealthChecks {
     }
   }
 
-  private void write(MetricsText page, NamedCheck check, String status, Counter counter) {
-    if (counter.value() > 0) {
+  private void write(MetricsText page, NamedCheck check, String status, LongAdder counter) {
+    if (counter.sum() > 0) {
       page.sample(
-          MetricsText.labels("name", check.name, "status", status, "type", type), counter.value());
+          MetricsText.labels("name", check.name, "status", status, "type", type), counter.sum());
     }
   }
 }

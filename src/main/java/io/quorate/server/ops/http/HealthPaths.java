@@ -5,13 +5,13 @@ import io.quorate.core.statemachine.Alarm;
 import io.quorate.net.grpc.HttpRoutes;
 import io.quorate.node.integrity.QuarantinedException;
 import io.quorate.platform.files.DiskFullException;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.platform.threads.Failures;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.JsonStringEncoder;
 
@@ -26,8 +26,8 @@ final class HealthPaths implements HttpRoutes, MetricsSource {
   private final PendingChecks pending;
   private final HealthChecks livez;
   private final HealthChecks readyz;
-  private final Counter healthy = new Counter();
-  private final Counter unhealthy = new Counter();
+  private final LongAdder healthy = new LongAdder();
+  private final LongAdder unhealthy = new LongAdder();
 
   HealthPaths(HealthSource facts, PendingChecks pending) {
     this.pending = pending;

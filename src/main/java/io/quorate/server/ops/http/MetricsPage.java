@@ -8,7 +8,6 @@ import io.quorate.node.Node;
 import io.quorate.node.fleet.FleetView;
 import io.quorate.node.raft.RaftStatus;
 import io.quorate.node.watch.WatchActor;
-import io.quorate.platform.metrics.Counter;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
 import io.quorate.platform.metrics.ProcessMetrics;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,7 @@ final class MetricsPage {
   private final Supplier<FleetView> fleet;
   private final EtcdHttp.Versions versions;
   private final List<MetricsSource> counted;
-  private final Counter answers = new Counter();
+  private final LongAdder answers = new LongAdder();
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /**
@@ -165,7 +165,7 @@ final class MetricsPage {
         "promhttp_metric_handler_requests_total",
         MetricsText.Type.COUNTER,
         "Scrapes by HTTP status code.");
-    page.sample(MetricsText.labels("code", "200"), answers.value());
+    page.sample(MetricsText.labels("code", "200"), answers.sum());
     OTHER_CODES.forEach(code -> page.sample(MetricsText.labels("code", code), 0));
     page.gauge(
         "promhttp_metric_handler_requests_in_flight", "Scrapes in progress.", inFlight.get());

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.Objects;
 
 /**
@@ -24,8 +25,6 @@ public final class Output {
 
   /** The exit code that shells report when nobody reads the output any more. */
   private static final int BROKEN_PIPE = 141;
-
-  private static final String DIGITS = "0123456789abcdef";
 
   private final OutputStream to;
   private boolean isBroken;
@@ -57,12 +56,7 @@ public final class Output {
 
   /** Prints bytes as {@code \x61\x62} and a line feed. */
   public Output hexLine(ByteString bytes) {
-    StringBuilder hex = new StringBuilder(bytes.size() * 4 + 1);
-    for (int i = 0; i < bytes.size(); i++) {
-      int b = bytes.byteAt(i) & 0xff;
-      hex.append("\\x").append(DIGITS.charAt(b >> 4)).append(DIGITS.charAt(b & 0xf));
-    }
-    return print(hex.append('\n').toString());
+    return line(HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray()));
   }
 
   /** Writes a message in its binary form. */

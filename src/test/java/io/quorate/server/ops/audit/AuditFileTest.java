@@ -72,8 +72,8 @@ class AuditFileTest {
     List<String> lines = Files.readAllLines(path);
     assertThat(lines).hasSize(room + 2).endsWith(text(2));
     assertThat(lines.get(room)).matches("\\{\"ts\":\"[-0-9T:]{19}\\.\\d{6}Z\",\"dropped\":2}");
-    assertThat(file.dropped().value()).isEqualTo(2);
-    assertThat(file.written().value()).isEqualTo(room + 1);
+    assertThat(file.dropped().sum()).isEqualTo(2);
+    assertThat(file.written().sum()).isEqualTo(room + 1);
   }
 
   @Test
@@ -101,7 +101,7 @@ class AuditFileTest {
       file.add(call(i));
       file.flush(false);
     }
-    assertThat(file.dropped().value()).isEqualTo(3);
+    assertThat(file.dropped().sum()).isEqualTo(3);
 
     Files.createDirectory(folder);
     file.add(call(3));
