@@ -166,12 +166,16 @@ train() {
   return $trained
 }
 
-train_both() {
+train_all() {
   say "training the CDS archives, which shorten later starts; this takes about a minute"
   prepare serve
   # The member that ctl trains with.
   members="$class_path:$dist/lib/signed/*"
-  train --version && prepare ctl && train version
+  train --version && prepare ctl && train version && prepare utl || return
+  # The archive of utl also serves the commands of ctl that read files.
+  main=io.quorate.tools.ctl.CtlMain
+  add -Dquorate.train.utl=true
+  train version
 }
 
 # --- Commands ------------------------------------------------------------------------------------
@@ -179,7 +183,7 @@ train_both() {
 archive() {
   [ -f "$dist/quorate.jar" ] || die "$dist/quorate.jar is missing; $home/bin/quorate build makes it"
   clean_up_at_exit
-  train_both || exit 1
+  train_all || exit 1
 }
 
 build() {
@@ -188,7 +192,7 @@ build() {
   take_lock
   compile
   clean_up
-  train_both || :
+  train_all || :
 }
 
 install_client() {

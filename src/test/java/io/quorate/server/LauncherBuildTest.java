@@ -62,7 +62,9 @@ class LauncherBuildTest extends LauncherTree {
   private void awaitArchives() {
     await()
         .ignoreExceptions()
-        .until(() -> files("target/dist/archive").equals(List.of("25+1-G1GC.aot", "25+1-ctl.aot")));
+        .until(() ->
+            files("target/dist/archive")
+                .equals(List.of("25+1-G1GC.aot", "25+1-ctl.aot", "25+1-utl.aot")));
   }
 
   @Test

@@ -74,8 +74,8 @@ class LauncherTest extends LauncherTree {
         .endsWith(own + "\nio.quorate.tools.ctl.CtlMain\nget\na b\n--keys-only\n");
 
     Files.createFile(Files.createDirectories(Path.of(dist, "lib")).resolve("lmdbjava.jar"));
-    assertThat(run(env, etcdctl.toString(), "snapshot", "save", "a").out()).contains(own + "\n");
-    for (String offline : List.of("status", "restore")) {
+    assertThat(run(env, etcdctl.toString(), "put", "snow", "rain").out()).contains(own + "\n");
+    for (String offline : List.of("save", "status", "restore")) {
       assertThat(run(env, etcdctl.toString(), "snapshot", "-w", "json", offline, "a").out())
           .contains("lmdbjava.jar\nio.quorate.tools.ctl.CtlMain\n");
     }
@@ -151,7 +151,13 @@ class LauncherTest extends LauncherTree {
       run(Map.of("PATH", path, "JAVA_HOME", javaHome), launcher.toString(), "archive");
     }
     assertThat(Folders.names(home.resolve("target/dist/archive")))
-        .containsExactly("25.0.1+1-G1GC.aot", "25.0.1+1-ctl.aot", "99+1-G1GC.aot", "99+1-ctl.aot");
+        .containsExactly(
+            "25.0.1+1-G1GC.aot",
+            "25.0.1+1-ctl.aot",
+            "25.0.1+1-utl.aot",
+            "99+1-G1GC.aot",
+            "99+1-ctl.aot",
+            "99+1-utl.aot");
   }
 
   @Test

@@ -4,10 +4,13 @@ import io.quorate.platform.freeports.FreePorts;
 import io.quorate.platform.process.ManagedProcess;
 import io.quorate.tools.ctl.output.Output;
 import io.quorate.tools.ctl.session.Session.Standard;
+import io.quorate.tools.utl.UtlMain;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The training run for the class archive of {@code quorate ctl}: the frequent commands with a
- * member in a process of its own, so that the archive contains none of its classes.
+ * The training run for the class archives of {@code quorate ctl} and {@code quorate utl}: the
+ * frequent commands with a member in a process of its own, so that an archive contains none of its
+ * classes. For utl, it adds the commands that read files.
  */
 final class Training {
   /** The member may start on a busy machine. */
@@ -36,6 +40,8 @@ final class Training {
           List.of("del", "a", "--prev-kv"),
           List.of("txn"),
           List.of("lease", "grant", "60"),
+          List.of("lock", "mutex", "true"),
+          List.of("lease", "list"),
           List.of("member", "list", "-w", "table"),
           List.of("endpoint", "status"),
           List.of("endpoint", "health"),
@@ -58,6 +64,9 @@ final class Training {
         for (List<String> command : COMMANDS) {
           exit = Math.max(exit, execute(client, command));
         }
+        if (Boolean.getBoolean("quorate.train.utl")) {
+          exit = Math.max(exit, readFiles(client, folder));
+        }
         return Math.max(exit, execute("https://" + client, withTls(folder)));
       } finally {
         member.stop().join();
@@ -65,6 +74,19 @@ final class Training {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static int readFiles(String client, Path folder) {
+    String snapshot = folder.resolve("snapshot.db").toString();
+    String restored = folder.resolve("restored").toString();
+    String backups = folder.resolve("backups").toString();
+    PrintWriter silent = new PrintWriter(Writer.nullWriter());
+    return execute(client, List.of("snapshot", "save", snapshot))
+        + UtlMain.execute(silent, silent, "snapshot", "status", snapshot, "-w", "json")
+        + UtlMain.execute(silent, silent, "hashkv", snapshot)
+        + UtlMain.execute(silent, silent, "snapshot", "restore", snapshot, "--data-dir", restored)
+        + UtlMain.execute(silent, silent, "defrag", "--data-dir", restored)
+        + UtlMain.execute(silent, silent, "backup", "--target", backups, "--endpoints", client);
   }
 
   /** A request with the certificate that the member has signed itself. */

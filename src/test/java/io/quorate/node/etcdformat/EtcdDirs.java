@@ -103,7 +103,8 @@ public final class EtcdDirs {
         field(1, Bytes.utf8(store.toString()).unsafeArray())
             .concat(field(2, field(1, voters.toBytes().unsafeArray()).unsafeArray()));
     ByteWriter file = new ByteWriter(64).put(0x08);
-    file.putVarLong(Integer.toUnsignedLong(SeededCrc.update(0, ByteString.copyFrom(snapshot.unsafeArray()))));
+    file.putVarLong(
+        Integer.toUnsignedLong(SeededCrc.update(0, ByteString.copyFrom(snapshot.unsafeArray()))));
     snapshots.put(
         "%016x-%016x.snap".formatted(term, 1), file.put(0x12).putBytes(snapshot).toBytes());
     return record(WalReader.SNAPSHOT, new ByteWriter(8).put(0x08).put(1).put(0x10).put(1));
