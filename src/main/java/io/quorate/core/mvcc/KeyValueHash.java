@@ -93,16 +93,27 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
             if (row.main() > revision) {
               return false;
             }
-            add(view, row);
+            add(row, row.main() <= compactRevision && isHashed(view, row));
             next = row.revision().next();
             isPaused = !proceeds.getAsBoolean();
             return !isPaused;
           });
-      return isPaused ? null : new KeyValueHash((int) crc.getValue(), compactRevision, revision);
+      return isPaused ? null : hash();
     }
 
-    private void add(StoreView view, RevisionRow row) {
-      if (row.main() <= compactRevision && !isHashed(view, row)) {
+    /** Begins a hash of rows that the caller passes to {@link #add}. */
+    public static Hasher ofRows(long compactRevision, long revision) {
+      return new Hasher(compactRevision, revision, false);
+    }
+
+    /** The hash of the rows so far. */
+    public KeyValueHash hash() {
+      return new KeyValueHash((int) crc.getValue(), compactRevision, revision);
+    }
+
+    /** Takes the next row; {@code isKept} counts if that is not above the compact revision. */
+    public void add(RevisionRow row, boolean isKept) {
+      if (row.main() <= compactRevision && !isKept) {
         return;
       }
       if (row.main() == compactRevision && row.isTombstone()) {

@@ -19,10 +19,15 @@ public final class RangeReader {
    * @throws io.quorate.base.EtcdException {@code COMPACTED} or {@code FUTURE_REV}
    */
   public static void check(StoreView view, long revision) {
-    if (revision > view.revision()) {
+    check(revision, view.compacted(), view.revision());
+  }
+
+  /** The same for a store with the revisions from {@code compacted} to {@code newest}. */
+  public static void check(long revision, long compacted, long newest) {
+    if (revision > newest) {
       throw EtcdError.FUTURE_REV.exception();
     }
-    if (revision > 0 && revision < view.compacted()) {
+    if (revision > 0 && revision < compacted) {
       throw EtcdError.COMPACTED.exception();
     }
   }

@@ -99,11 +99,9 @@ final class BackendImport {
   private void run() throws IOException {
     Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
-    long compacted = Math.max(finished, compactRevision(meta.get("scheduledCompactRev")));
+    long compacted = compactedIn(meta);
     store.addAll(sink -> readRevisions(file, sink, read -> {}), this::reached);
-    BoltCursor rows = file.bucket("key");
-    long newest = rows.last() ? RevisionKey.decode(rows.key()).main() : 0;
-    long revision = Math.max(newest, Math.max(KvStore.FIRST_REVISION, compacted));
+    long revision = revisionIn(file, compacted);
     copyTimes();
     copyLeases();
     copyAlarmsAndUsers();
@@ -118,6 +116,19 @@ final class BackendImport {
             0,
             Membership.of(new TreeSet<>())),
         finished);
+  }
+
+  /** The revision of the last compaction, finished or not. */
+  static long compactedIn(Map<String, Bytes> meta) {
+    return Math.max(
+        compactRevision(meta.get("finishedCompactRev")),
+        compactRevision(meta.get("scheduledCompactRev")));
+  }
+
+  static long revisionIn(BoltFile file, long compacted) throws IOException {
+    BoltCursor rows = file.bucket("key");
+    long newest = rows.last() ? RevisionKey.decode(rows.key()).main() : 0;
+    return Math.max(newest, Math.max(KvStore.FIRST_REVISION, compacted));
   }
 
   private void reached(long bytes) {

@@ -168,4 +168,17 @@ class EtcdSnapshotTest {
         .hasMessageMatching(why);
     Files.deleteIfExists(dir.resolve("store"));
   }
+
+  @Test
+  void hashesTheSnapshotInPlaceAsEtcdutlDoes() throws Exception {
+    Path snapshot = EtcdFiles.unpack(dir, "3.7.db");
+    for (Map.Entry<Long, Long> known : HASHES.entrySet()) {
+      int hash = BackendHash.of(snapshot, known.getKey()).orElseThrow().hash();
+      assertThat(Integer.toUnsignedLong(hash))
+          .as("at %d", known.getKey())
+          .isEqualTo(known.getValue());
+    }
+    assertThatThrownBy(() -> BackendHash.of(snapshot, 2)).hasMessageContaining("compacted");
+    assertThatThrownBy(() -> BackendHash.of(snapshot, 1000)).hasMessageContaining("future");
+  }
 }

@@ -3,6 +3,7 @@ package io.quorate.tools.utl.offline;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KeyValueHash;
 import io.quorate.node.datadir.DataDirException;
+import io.quorate.node.etcdformat.BackendHash;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.offline.MemberFiles;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -62,6 +64,10 @@ public final class HashKvCommand implements Callable<Integer> {
 
   private KeyValueHash hash(Path path, long revision) throws IOException, DataDirException {
     if (!Files.isDirectory(path)) {
+      Optional<KeyValueHash> inPlace = BackendHash.of(path, revision);
+      if (inPlace.isPresent()) {
+        return inPlace.get();
+      }
       try (NativeFile file = NativeFile.of(path)) {
         return StoreHash.of(file.path(), revision);
       }
