@@ -3,14 +3,13 @@ package io.quorate.net.grpc;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.quorate.base.SafeText;
 import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.ForwardingResponder;
 import io.quorate.net.http.HeaderFields;
 import io.quorate.net.http.HttpHandler;
-import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.RequestHead;
 import io.quorate.net.http.RequestReader;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
-import io.quorate.net.http.StreamMemory;
 import io.quorate.platform.heap.HeapUse;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.threads.ConnectionGuard;
@@ -170,22 +169,8 @@ final class HttpRouter {
   }
 
   /** Adds the fields that all responses have. */
-  private record GatewayResponder(Responder out, Map<String, String> fields) implements Responder {
-    @Override
-    public StreamMemory memory() {
-      return out.memory();
-    }
-
-    @Override
-    public ConnectionGuard guard() {
-      return out.guard();
-    }
-
-    @Override
-    public PartialMessage partialMessage() {
-      return out.partialMessage();
-    }
-
+  private record GatewayResponder(Responder out, Map<String, String> fields)
+      implements ForwardingResponder {
     @Override
     public boolean respond(
         HeaderFields head, @Nullable BodyPart body, @Nullable HeaderFields trailers) {

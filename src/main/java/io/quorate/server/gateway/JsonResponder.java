@@ -3,12 +3,10 @@ package io.quorate.server.gateway;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.ForwardingResponder;
 import io.quorate.net.http.HeaderFields;
-import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
-import io.quorate.net.http.StreamMemory;
-import io.quorate.platform.threads.ConnectionGuard;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,22 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param type the type of the response's messages
  * @param isStream whether it is a stream of them
  */
-record JsonResponder(Responder out, MessageType type, boolean isStream) implements Responder {
-  @Override
-  public StreamMemory memory() {
-    return out.memory();
-  }
-
-  @Override
-  public ConnectionGuard guard() {
-    return out.guard();
-  }
-
-  @Override
-  public PartialMessage partialMessage() {
-    return out.partialMessage();
-  }
-
+record JsonResponder(Responder out, MessageType type, boolean isStream)
+    implements ForwardingResponder {
   @Override
   public boolean respond(
       HeaderFields head, @Nullable BodyPart body, @Nullable HeaderFields trailers) {

@@ -3,12 +3,10 @@ package io.quorate.server.gateway;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.http.BodyPart;
+import io.quorate.net.http.ForwardingResponder;
 import io.quorate.net.http.HeaderFields;
-import io.quorate.net.http.PartialMessage;
 import io.quorate.net.http.Responder;
 import io.quorate.net.http.ResponseBody;
-import io.quorate.net.http.StreamMemory;
-import io.quorate.platform.threads.ConnectionGuard;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Takes the gRPC response to a call, and sends it as gRPC-Web: the same frames, and the status in a
  * last frame, since scripts cannot read trailers.
  */
-final class WebResponder implements Responder {
+final class WebResponder implements ForwardingResponder {
   private static final byte TRAILERS_FLAG = (byte) 0x80;
 
   /** How many bytes are encoded as text at once; a multiple of three needs no padding. */
@@ -39,18 +37,8 @@ final class WebResponder implements Responder {
   }
 
   @Override
-  public StreamMemory memory() {
-    return out.memory();
-  }
-
-  @Override
-  public ConnectionGuard guard() {
-    return out.guard();
-  }
-
-  @Override
-  public PartialMessage partialMessage() {
-    return out.partialMessage();
+  public Responder out() {
+    return out;
   }
 
   @Override

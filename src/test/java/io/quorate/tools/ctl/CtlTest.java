@@ -1,6 +1,7 @@
 package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.embedded.Quorate;
 import io.quorate.testkit.Product;
@@ -11,6 +12,7 @@ import io.quorate.tools.ctl.session.Session.Standard;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -47,6 +50,29 @@ class CtlTest {
       String endpoint = server.endpoints().get(0).toString().replace("http://", "");
       return compared(
           commands, answers(commands, (command, lease, out) -> ctl(endpoint, command, lease, out)));
+    }
+  }
+
+  @Test
+  void keepAliveRenewsBeyondTheTtlUntilTheLeaseIsRevoked() throws Exception {
+    try (Quorate server = Quorate.start()) {
+      String endpoint = server.endpoints().get(0).toString();
+      String id = CtlRun.of(endpoint, "lease", "grant", "3").out().split(" ", 3)[1];
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      Standard standard =
+          new Standard(
+              InputStream.nullInputStream(),
+              new Output(out),
+              new Output(out),
+              Map.of("ETCDCTL_ENDPOINTS", endpoint));
+      FutureTask<Integer> keeper =
+          new FutureTask<>(() -> CtlMain.execute(standard, "lease", "keep-alive", id));
+      Thread.ofVirtual().start(keeper);
+      String renewal = "lease " + id + " keepalived with TTL(3)\n";
+      await().until(() -> out.toString(StandardCharsets.UTF_8).contains(renewal.repeat(5)));
+      assertThat(CtlRun.of(endpoint, "lease", "revoke", id).exit()).isZero();
+      assertThat(keeper.get()).isZero();
+      assertThat(out.toString(StandardCharsets.UTF_8)).endsWith(id + " expired or revoked.\n");
     }
   }
 
