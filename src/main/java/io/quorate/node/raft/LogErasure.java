@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
  * entries. One that lacks them a little later needs a snapshot. Nothing blocks.
  */
 public final class LogErasure {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final Duration FOLLOWER_WAIT_MAX = Duration.ofSeconds(1);
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 

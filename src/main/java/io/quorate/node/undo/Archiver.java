@@ -114,10 +114,12 @@ final class Archiver {
       Bytes end = KeyRange.single(harvest.reencrypted().lastKey()).to();
       directory.erase(new KeyRange(harvest.reencrypted().firstKey(), end), harvest::erases);
     }
-    directory.append(
-        span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix()),
-        harvest.entries(),
-        now);
+    UndoSegment.Span span = span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix());
+    UndoFile file = directory.append(span, harvest.entries(), now);
+    // The values are in memory now, so that a defragmentation need not read them again.
+    if (harvest.entries().stream().noneMatch(SecretErasure::isPlainSecret)) {
+      directory.markCleared(file);
+    }
     position = harvest.to();
     plan = position.main() > current.last() ? null : current;
     return position.main() - 1;

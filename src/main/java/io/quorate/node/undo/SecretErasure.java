@@ -36,10 +36,12 @@ public final class SecretErasure {
     long unseen = gaps.isEmpty() ? 0 : gaps.getLast().last();
     directory.erase(
         KeyRange.prefix(Bytes.EMPTY),
-        entry -> isPlainSecret(entry) || (entry.until() <= unseen && isReencrypted(entry, store)));
+        entry -> isPlainSecret(entry) || (entry.until() <= unseen && isReencrypted(entry, store)),
+        file -> directory.isCleared(file) && file.span().from().main() > unseen);
+    directory.files().forEach(directory::markCleared);
   }
 
-  private static boolean isPlainSecret(Retired entry) {
+  static boolean isPlainSecret(Retired entry) {
     Bytes value = entry.value().get();
     return Encryption.of(value).isEmpty() && Secrets.isSecret(entry.key(), value);
   }

@@ -20,7 +20,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -52,6 +54,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   private final long cluster;
   final Runnable onProgress;
   private volatile List<UndoFile> files = List.of();
+  private final Set<UndoFile> cleared = ConcurrentHashMap.newKeySet();
 
   /**
    * @param onProgress runs often while a file is written, and may pause, or throw to abandon it
@@ -173,8 +176,9 @@ public final class UndoDirectory implements DiskSpace.Expendable {
   }
 
   /** Adds a file after the others, durably. */
-  public void append(UndoSegment.Span span, List<Retired> entries, long now) throws IOException {
-    write(
+  public UndoFile append(UndoSegment.Span span, List<Retired> entries, long now)
+      throws IOException {
+    return write(
         List.of(),
         span,
         new UndoFile.Written(now, now),
@@ -190,11 +194,27 @@ public final class UndoDirectory implements DiskSpace.Expendable {
 
   /** Removes the values of the matching entries of {@code keys} from all files, or fails. */
   public void erase(KeyRange keys, Predicate<Retired> matches) throws IOException {
+    erase(keys, matches, _ -> false);
+  }
+
+  /** Notes that {@code file} has no secret. That also holds for a merger of such files. */
+  public void markCleared(UndoFile file) {
+    cleared.add(file);
+  }
+
+  /** Whether {@code file} is known to have no secret. */
+  public boolean isCleared(UndoFile file) {
+    return cleared.contains(file);
+  }
+
+  /** Like {@link #erase(KeyRange, Predicate)}, without reading the files that have no match. */
+  public void erase(KeyRange keys, Predicate<Retired> matches, Predicate<UndoFile> hasNoMatch)
+      throws IOException {
     Predicate<Retired> isErased =
         entry -> entry.valueBytes() > 0 && keys.contains(entry.key()) && matches.test(entry);
     for (UndoFile file : files) {
       try {
-        if (hasAny(file, keys, isErased)) {
+        if (!hasNoMatch.test(file) && hasAny(file, keys, isErased)) {
           rewrite(List.of(file), entry -> false, isErased);
         }
       } catch (UndoFile.UnreadableException e) {
@@ -267,7 +287,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
     }
   }
 
-  private void write(
+  private UndoFile write(
       List<UndoFile> replaced,
       UndoSegment.Span span,
       UndoFile.Written written,
@@ -293,11 +313,17 @@ public final class UndoDirectory implements DiskSpace.Expendable {
       FileTrees.tryDelete(part);
     }
     DurableFile.syncName(path);
-    replace(replaced, List.of(UndoFile.open(path)));
+    UndoFile file = UndoFile.open(path);
+    boolean isCleared = !replaced.isEmpty() && cleared.containsAll(replaced);
+    replace(replaced, List.of(file));
+    if (isCleared) {
+      markCleared(file);
+    }
     replaced.stream()
         .map(UndoFile::path)
         .filter(old -> !old.equals(path))
         .forEach(FileTrees::tryDelete);
+    return file;
   }
 
   private synchronized void replace(List<UndoFile> removed, List<UndoFile> added) {
@@ -305,6 +331,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
         Stream.concat(files.stream().filter(file -> !removed.contains(file)), added.stream())
             .sorted(Comparator.comparing(file -> file.span().from()))
             .toList();
+    cleared.retainAll(files);
   }
 
   /** Deletes a file. If that fails, the next start finds it again. */

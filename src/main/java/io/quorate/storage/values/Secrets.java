@@ -17,6 +17,8 @@ public final class Secrets {
   /** How a Secret of Kubernetes begins in protobuf. */
   private static final Bytes PROTOBUF = Bytes.utf8("k8s\0\n\f\n\2v1\22\6Secret");
 
+  private static final Bytes ANY_PROTOBUF = Bytes.utf8("k8s\0");
+
   private static final BytePattern KIND = new BytePattern(Bytes.utf8("\"Secret\""), false);
 
   private Secrets() {}
@@ -26,7 +28,9 @@ public final class Secrets {
     Bytes object = CompressedObject.unwrap(value);
     return SECRET_KEY.matcher(new String(key.unsafeArray(), ISO_8859_1)).find()
         || object.startsWith(PROTOBUF)
-        || (KIND.endIn(object, 0) != BytePattern.ABSENT && isSecretInJson(object));
+        || (!object.startsWith(ANY_PROTOBUF)
+            && KIND.endIn(object, 0) != BytePattern.ABSENT
+            && isSecretInJson(object));
   }
 
   private static boolean isSecretInJson(Bytes value) {
