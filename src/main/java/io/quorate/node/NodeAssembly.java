@@ -174,13 +174,9 @@ final class NodeAssembly {
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(this, listeners.defragmented());
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
+    long quota = settings.space().quotaBytes();
     pacer =
-        new CompactionPacer(
-            clock,
-            this::requestCount,
-            disk::diskBytes,
-            settings.space().quotaBytes(),
-            hashes::isAwaited);
+        new CompactionPacer(clock, this::requestCount, disk::diskBytes, quota, hashes::isAwaited);
     undo =
         new UndoHistory(
             settings, disk, diskSpace, threads, cluster.capabilities()::unixSeconds, pacer);
@@ -197,15 +193,8 @@ final class NodeAssembly {
             history,
             diskSpace,
             actors.leases());
-    leasePort =
-        new NodeLeasePort(
-            state,
-            requests,
-            cluster,
-            handler,
-            new LeaseKeys(reader, keyReads, threads.readerPool(), heap),
-            heap,
-            metrics);
+    LeaseKeys keys = new LeaseKeys(reader, keyReads, threads.readerPool(), heap);
+    leasePort = new NodeLeasePort(state, requests, cluster, handler, keys, heap, metrics);
   }
 
   /** Bootstraps an empty store, and reads from the store what must be known before the replay. */

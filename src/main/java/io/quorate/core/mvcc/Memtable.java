@@ -81,4 +81,12 @@ public final class Memtable {
   public void forEachChange(Consumer<TableChange> sink) {
     tables.forEach(sink);
   }
+
+  /** The new value of a row of a system table; null if the row was removed. */
+  public record TableChange(SystemTable table, Bytes key, @Nullable Bytes value) {
+    /** The place of a row among those of all tables. */
+    static Bytes position(SystemTable table, Bytes key) {
+      return Bytes.wrap(new byte[] {(byte) table.code()}).concat(key);
+    }
+  }
 }

@@ -1,6 +1,7 @@
 package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.Memtable.TableChange;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 

@@ -176,13 +176,13 @@ class HeapPressureTest {
   void afterALargeMessageTheNextFitsIntoTheWindowOfAsManyConnectionsAsTheHeapAllows()
       throws Exception {
     int initialWindow = 4;
-    try (RawHttp2 second = new RawHttp2(server.port())) {
+    // The account has room for two such connections.
+    try (RawHttp2 other = new RawHttp2(server.port());
+        RawHttp2 second = new RawHttp2(server.port())) {
+      beginLargeMessage(other);
       try (RawHttp2 first = new RawHttp2(server.port())) {
         assertThat(beginLargeMessage(first).hasSetting(initialWindow)).isTrue();
         assertThat(first.setting(initialWindow)).isEqualTo(2 * MIB);
-        for (long left = account.incomingBytesMax() / (8 * MIB); left > 1; left--) {
-          TestCall.unary(server.channel(), "t.T/Echo", new byte[MIB]).status();
-        }
         assertThat(beginLargeMessage(second).hasSetting(initialWindow)).isFalse();
       }
       await().until(() -> beginLargeMessage(second).hasSetting(initialWindow));
