@@ -68,12 +68,23 @@ final class TakeoverStart {
           start.settings(NodeFlags.withLocalAddress(start.config, overrides)),
           start.checks(),
           StartLimit.find(context.env()));
+      if (start.usesTls() && !TlsContext.hasHybridKeyExchange()) {
+        run.addWarning(
+            "this JDK lacks the post-quantum key exchange X25519MLKEM768, which recent releases of"
+                + " etcd prefer; a client that allows nothing else cannot connect");
+      }
     } catch (StartException e) {
       invalid.accept(e);
     }
     Logs.close(LOG_MILLIS_MAX);
     log.toString(StandardCharsets.UTF_8).lines().map(TakeoverStart::plain).forEach(run::addWarning);
     return run;
+  }
+
+  private boolean usesTls() {
+    return Stream.of(config.urls().listenClient(), config.urls().advertisePeer())
+        .flatMap(List::stream)
+        .anyMatch(EtcdUrl::isTls);
   }
 
   /** The message and the fields of a log line. */

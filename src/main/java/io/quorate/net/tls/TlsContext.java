@@ -265,6 +265,12 @@ public final class TlsContext {
     }
   }
 
+  /** Whether the JDK offers the post-quantum key exchange that Go prefers. */
+  public static boolean hasHybridKeyExchange() {
+    String[] groups = none().context("").getDefaultSSLParameters().getNamedGroups();
+    return groups != null && List.of(groups).contains("X25519MLKEM768");
+  }
+
   /** Whether there is a certificate for accepting connections. */
   public boolean canListen() {
     return serverIdentity != null;
