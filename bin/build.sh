@@ -167,7 +167,7 @@ train() {
 }
 
 train_all() {
-  say "training the CDS archives, which shorten later starts; this takes about a minute"
+  say "training the CDS archives, which shorten later starts; this takes a minute or two"
   prepare serve
   # The member that ctl trains with.
   members="$class_path:$dist/lib/signed/*"
