@@ -60,6 +60,10 @@ public sealed interface HistoryRead {
 
     /** Tells whether a key is in one of {@code wanted}. */
     static Predicate<Bytes> anyOf(Set<KeyRange> wanted) {
+      if (wanted.isEmpty() || wanted.contains(ALL_KEYS)) {
+        boolean isAll = !wanted.isEmpty();
+        return _ -> isAll;
+      }
       IntervalTree<KeyRange> ranges = new IntervalTree<>();
       wanted.forEach(range -> ranges.put(range, range));
       return key -> {

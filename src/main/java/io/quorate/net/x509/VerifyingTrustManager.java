@@ -1,8 +1,5 @@
 package io.quorate.net.x509;
 
-import static java.util.Comparator.naturalOrder;
-import static java.util.function.BinaryOperator.minBy;
-
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -10,7 +7,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -25,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class VerifyingTrustManager extends X509ExtendedTrustManager {
   private final Verifier verifier;
   private final String dialledHost;
-  private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
+  private Instant firstExpiry = Instant.MAX;
 
   VerifyingTrustManager(Verifier verifier, String dialledHost) {
     this.verifier = verifier;
@@ -47,8 +43,12 @@ final class VerifyingTrustManager extends X509ExtendedTrustManager {
   }
 
   /** Until then, all clients that were admitted would be admitted again. */
-  Instant firstExpiry() {
-    return firstExpiry.get();
+  synchronized Instant firstExpiry() {
+    return firstExpiry;
+  }
+
+  private synchronized void dependOn(Instant expiry) {
+    firstExpiry = expiry.isBefore(firstExpiry) ? expiry : firstExpiry;
   }
 
   @Override
@@ -59,7 +59,7 @@ final class VerifyingTrustManager extends X509ExtendedTrustManager {
     Stream.concat(Stream.of(chain), verifier.cas().stream().flatMap(cas -> cas.all().stream()))
         .map(certificate -> certificate.getNotAfter().toInstant())
         .filter(expiry -> !expiry.isBefore(now))
-        .forEach(expiry -> firstExpiry.accumulateAndGet(expiry, minBy(naturalOrder())));
+        .forEach(this::dependOn);
   }
 
   @Override

@@ -37,9 +37,6 @@ final class RowCodec {
   private static final int FIELDS_BEFORE_PREVIOUS = 4;
   private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
 
-  private static final Predicate<Bytes> ANY_VALUE = _ -> true;
-  private static final Predicate<Bytes> NO_VALUE = _ -> false;
-
   /** Reads the value of a revision from {@link ValuePieces}. */
   interface Pieces {
     Bytes read(Revision revision, int valueBytes);
@@ -210,7 +207,7 @@ final class RowCodec {
   RowHead head(ByteBuffer lmdbKey, ByteBuffer in, int verifiedBytesMax) {
     RowSize size = in.remaining() > verifiedBytesMax ? unverifiedSize(in) : null;
     if (size != null && !size.isTombstone() && revision(in).equals(LmdbKeys.toRevision(lmdbKey))) {
-      RevisionRow row = decode(in, Bytes.EMPTY, NO_VALUE);
+      RevisionRow row = decode(in, Bytes.EMPTY, _ -> false);
       long version = row.kv().version();
       if (version == 1
           ? row.kv().createRevision() == row.main()
@@ -249,12 +246,12 @@ final class RowCodec {
    */
   RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in, Bytes key, boolean withValue) {
     verify(lmdbKey, in);
-    return decode(in, key, withValue ? ANY_VALUE : NO_VALUE);
+    return decode(in, key, _ -> withValue);
   }
 
   /** Decodes a row of {@code revs}, which contains its key. */
   RevisionRow decode(ByteBuffer lmdbKey, ByteBuffer in) {
-    return decode(lmdbKey, in, ANY_VALUE);
+    return decode(lmdbKey, in, _ -> true);
   }
 
   /** The same, but without the value unless the key passes {@code withValue}. */
