@@ -29,7 +29,7 @@ final class NodePackages {
           Map.entry("store", Set.of("config", "threads")),
           Map.entry("apply", Set.of("config", "threads", "request", "store")),
           Map.entry("raft", Set.of("config", "threads", "request", "apply")),
-          Map.entry("lease", Set.of("request")),
+          Map.entry("lease", Set.of("request", "store")),
           Map.entry("watch", Set.of("store")),
           Map.entry("undo", Set.of("config", "threads", "store")),
           Map.entry("space", Set.of("request", "store", "apply")),

@@ -2,8 +2,14 @@ package io.quorate.core.statemachine;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.Revision;
+import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -43,6 +49,36 @@ public final class AttachedKeys {
   /** Visits all keys of {@code lease}, until the visitor declines. */
   public static void forEach(StoreView view, long lease, Predicate<Bytes> visitor) {
     forEach(view, Bytes.ofLong(lease), Bytes.ofLong(lease), visitor);
+  }
+
+  /**
+   * The keys of {@code lease} at the revision of {@code view}, in order.
+   *
+   * @param meter is told of each key that is held in memory, and may throw
+   */
+  public static List<Bytes> visible(StoreView view, long lease, Consumer<Bytes> meter) {
+    Set<Bytes> keys = new LinkedHashSet<>();
+    Predicate<Bytes> add =
+        key -> {
+          if (keys.add(key)) {
+            meter.accept(key);
+          }
+          return true;
+        };
+    forEach(view, lease, add);
+    // A large entry may have attached and detached some keys, although it is not visible yet.
+    view.forEachRow(
+        Revision.firstOf(view.revision() + 1),
+        false,
+        unfinished -> {
+          RevisionRow row = view.getWithoutValue(unfinished.key(), view.revision());
+          if (row != null && row.kv().lease() == lease) {
+            return add.test(unfinished.key());
+          }
+          keys.remove(unfinished.key());
+          return true;
+        });
+    return keys.stream().sorted().toList();
   }
 
   private static void forEach(StoreView view, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {

@@ -3,8 +3,6 @@ package io.quorate.node.lease;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Heap;
-import io.quorate.core.mvcc.Revision;
-import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.AttachedKeys;
 import io.quorate.node.store.KeyReads;
@@ -12,14 +10,11 @@ import io.quorate.node.store.StoreReader;
 import io.quorate.platform.heap.HeapAccount;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /** Reads the keys that are attached to leases, beside the writes. Any thread; nothing blocks. */
 public final class LeaseKeys implements LeasePort.Keys {
@@ -53,30 +48,16 @@ public final class LeaseKeys implements LeasePort.Keys {
   }
 
   private static List<Bytes> list(StoreView view, long id, HeapClaim claim) {
-    Set<Bytes> keys = new LinkedHashSet<>();
-    Predicate<Bytes> add =
+    return AttachedKeys.visible(
+        view,
+        id,
         key -> {
-          long bytes = keys.add(key) ? KEY_COPIES * (KEY_OVERHEAD_BYTES + Heap.sizeOf(key)) : 0;
+          long bytes = KEY_COPIES * (KEY_OVERHEAD_BYTES + Heap.sizeOf(key));
           if (claim.bytes() + bytes > claim.bytesMax()) {
             throw EtcdException.responseTooLarge(claim.bytesMax() / KEY_COPIES, "omit the keys");
           }
           claim.reserve(bytes);
-          return true;
-        };
-    AttachedKeys.forEach(view, id, add);
-    // A large entry may have attached and detached some keys, although it is not visible yet.
-    view.forEachRow(
-        Revision.firstOf(view.revision() + 1),
-        false,
-        unfinished -> {
-          RevisionRow visible = view.getWithoutValue(unfinished.key(), view.revision());
-          if (visible != null && visible.kv().lease() == id) {
-            return add.test(unfinished.key());
-          }
-          keys.remove(unfinished.key());
-          return true;
         });
-    return keys.stream().sorted().toList();
   }
 
   @Override

@@ -105,7 +105,11 @@ class LargeEntryTest {
 
   /** All that a client, a watch, a revocation or the quota could find. */
   private static List<Object> visibleState(StateMachineHarness member) {
-    return List.of(member.state().meta(), member.all(), member.hash());
+    List<List<Bytes>> attached =
+        Stream.of(FEW_LONG, MANY_LONG)
+            .map(lease -> member.read(view -> AttachedKeys.visible(view, lease, _ -> {})))
+            .toList();
+    return List.of(member.state().meta(), member.all(), member.hash(), attached);
   }
 
   private static List<Object> wholeState(StateMachineHarness member) {
