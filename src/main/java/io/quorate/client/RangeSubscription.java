@@ -7,7 +7,7 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethods;
-import io.quorate.client.wire.StreamSubscription;
+import io.quorate.client.wire.subscription.StreamSubscription;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethod;
-import io.quorate.client.wire.StreamSubscription;
+import io.quorate.client.wire.subscription.StreamSubscription;
 import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.util.concurrent.Flow.Subscriber;

@@ -119,7 +119,7 @@ class LauncherBuildTest extends LauncherTree {
     Files.writeString(home.resolve("target/.lock/pid"), dead.pid() + "\n");
     assertThat(run(env, launcher.toString(), "build").exitCode()).isZero();
     assertThat(files("target")).containsExactly("build.log", "dist");
-    assertThat(files("target/dist/archive")).hasSize(2);
+    assertThat(files("target/dist/archive")).hasSize(3);
   }
 
   @Test
@@ -223,7 +223,7 @@ class LauncherBuildTest extends LauncherTree {
     run(Map.of("QUORATE_JAVA", java.toString()), launcher.toString(), "archive");
     assertThat(Files.readAllLines(seen))
         .filteredOn(line -> line.contains("-XX:-AOTAdapterCaching"))
-        .hasSize(2)
+        .hasSize(3)
         .allMatch(line -> line.matches(".*IgnoreUnrecognizedVMOptions.*AOTCacheOutput.*"));
   }
 

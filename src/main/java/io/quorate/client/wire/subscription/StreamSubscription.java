@@ -1,9 +1,12 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.subscription;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
 import io.quorate.client.flow.BufferedSubscription;
+import io.quorate.client.wire.GrpcChannel;
+import io.quorate.client.wire.GrpcStream;
+import io.quorate.client.wire.RpcMethod;
 import java.util.Optional;
 import java.util.concurrent.Flow.Subscriber;
 import java.util.concurrent.Future;
