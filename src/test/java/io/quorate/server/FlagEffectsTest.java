@@ -17,6 +17,7 @@ import io.quorate.client.Txn;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.net.grpc.RawHttp2;
 import io.quorate.net.grpc.TestCall;
+import io.quorate.net.sockets.Sockets;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
@@ -515,5 +516,17 @@ class FlagEffectsTest {
     assertThat(config.space().compaction())
         .isEqualTo(new AutoCompaction.Policy(AutoCompaction.Mode.REVISION, 1000));
     assertThat(config.timing().downgradeCheck()).isEqualTo(Duration.ofSeconds(7));
+  }
+
+  @Test
+  void gateMakesConnectionsToPeersBeginAtTheAdvertisedAddress() throws Exception {
+    String url = "http://192.0.2.7:2380";
+    ServerConfig config =
+        EmbeddedMember.config(
+            List.of("--feature-gates=SetMemberLocalAddr=true"),
+            List.of("--initial-advertise-peer-urls=" + url, "--initial-cluster=default=" + url),
+            dir);
+    Config settings = NodeFlags.withLocalAddress(config, ConfigFactory.empty());
+    assertThat(settings.getString(Sockets.LOCAL_ADDRESS)).isEqualTo("192.0.2.7");
   }
 }
