@@ -44,24 +44,23 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "and exports one to it. Verifies, repairs, defragments and dumps the data of stopped"
           + " members.",
       ""
+    },
+    subcommands = {
+      SnapshotCommand.class,
+      BackupCommand.class,
+      ImportCommand.class,
+      ExportCommand.class,
+      MigrateCommand.class,
+      HashKvCommand.class,
+      VerifyCommand.class,
+      RepairCommand.class,
+      ForceNewClusterCommand.class,
+      DumpCommand.class,
+      DefragCommand.class,
+      ChartSecretsCommand.class,
+      VersionCommand.class
     })
 public final class UtlMain implements Runnable {
-
-  private static final List<Class<?>> COMMANDS =
-      List.of(
-          SnapshotCommand.class,
-          BackupCommand.class,
-          ImportCommand.class,
-          ExportCommand.class,
-          MigrateCommand.class,
-          HashKvCommand.class,
-          VerifyCommand.class,
-          RepairCommand.class,
-          ForceNewClusterCommand.class,
-          DumpCommand.class,
-          DefragCommand.class,
-          ChartSecretsCommand.class,
-          VersionCommand.class);
 
   private static final int HELP_COLUMNS = 100;
 
@@ -96,7 +95,6 @@ public final class UtlMain implements Runnable {
   /** Executes the command, and returns its exit code. The writers must flush each line. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
     CommandLine line = new CommandLine(new UtlMain());
-    commandsFor(List.of(args)).forEach(line::addSubcommand);
     line.setUsageHelpWidth(HELP_COLUMNS);
     line.setOut(out);
     line.setErr(err);
@@ -108,15 +106,6 @@ public final class UtlMain implements Runnable {
           default -> refused(err, e.toString(), Exit.ERROR);
         });
     return CommandRunner.execute(line, args);
-  }
-
-  /** Only the one that comes first, if any does: reading all takes as long as the JVM's start. */
-  private static List<Class<?>> commandsFor(List<String> args) {
-    List<Class<?>> named =
-        COMMANDS.stream()
-            .filter(command -> args.indexOf(command.getAnnotation(Command.class).name()) == 0)
-            .toList();
-    return named.isEmpty() ? COMMANDS : named;
   }
 
   private static int refused(PrintWriter err, String why, int exit) {
