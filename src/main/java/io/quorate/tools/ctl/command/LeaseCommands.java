@@ -1,13 +1,9 @@
 package io.quorate.tools.ctl.command;
 
 import io.quorate.base.GoNumbers;
-import io.quorate.client.ClientException;
-import io.quorate.client.blocking.BlockingClient;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
-import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseLeasesResponse;
@@ -23,11 +19,9 @@ import io.quorate.tools.ctl.output.Format;
 import io.quorate.tools.ctl.output.Report;
 import io.quorate.tools.ctl.session.Command;
 import io.quorate.tools.ctl.session.Connection;
-import io.quorate.tools.ctl.session.Interruption;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.GoJson;
 import io.quorate.tools.ctl.text.UserInput;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -36,8 +30,6 @@ import java.util.function.Consumer;
  * only the header: so the types of etcd's client are printed.
  */
 final class LeaseCommands {
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
-
   private LeaseCommands() {}
 
   static Command command() {
@@ -203,43 +195,19 @@ final class LeaseCommands {
   private static void keepAlive(Session session, List<String> arguments) {
     check(arguments, "lease keep-alive command needs lease ID as argument");
     long id = id(arguments);
+    boolean once = session.flags().isSet("once");
     Connection connection = withBadConnection(session::connect);
-    LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-    if (session.flags().isSet("once")) {
-      LeaseKeepAliveResponse response =
-          withBadConnection(() -> connection.call(RpcMethods.LEASE_KEEP_ALIVE, request));
-      if (response.getTTL() <= 0) {
-        throw new CommandException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
-      }
-      print(session, response);
-      return;
+    LeaseKeeper keeper =
+        new LeaseKeeper(connection.channel(), id, once, response -> print(session, response));
+    boolean isAlive =
+        withBadConnection(() ->
+            connection.await(
+                keeper.start(), once ? session.connector().timeout() : Connection.FOREVER));
+    if (once && !isAlive) {
+      throw new CommandException(Exit.BAD_CONNECTION, "etcdserver: requested lease not found");
     }
-    renewUntilGone(session, connection.channel(), request);
-    if (session.format() == Format.SIMPLE) {
+    if (!once && session.format() == Format.SIMPLE) {
       session.out().line("lease " + GoNumbers.paddedHex(id) + " expired or revoked.");
-    }
-  }
-
-  /** Renews after each third of the TTL. Without a member, it retries until that has passed. */
-  private static void renewUntilGone(
-      Session session, GrpcChannel channel, LeaseKeepAliveRequest request) {
-    Duration ttl = Connection.FOREVER;
-    for (long renewed = System.nanoTime(); System.nanoTime() - renewed < ttl.toNanos(); ) {
-      try {
-        LeaseKeepAliveResponse response =
-            BlockingClient.await(channel.call(RpcMethods.LEASE_KEEP_ALIVE, request, each -> each));
-        if (response.getTTL() <= 0) {
-          return;
-        }
-        print(session, response);
-        ttl = Duration.ofSeconds(response.getTTL());
-        Interruption.sleep(ttl.dividedBy(3));
-        renewed = System.nanoTime() - ttl.dividedBy(3).toNanos();
-      } catch (ClientException.Unavailable e) {
-        Interruption.sleep(RETRY_PAUSE);
-      } catch (ClientException e) {
-        throw new CommandException(Exit.BAD_CONNECTION, Connection.text(e), e);
-      }
     }
   }
 
