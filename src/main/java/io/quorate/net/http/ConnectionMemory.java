@@ -116,6 +116,10 @@ final class ConnectionMemory {
     return hasLargeWindows;
   }
 
+  boolean hasLargeWindows() {
+    return hasLargeWindows;
+  }
+
   /** The codec gets {@code bytes} more. */
   void received(int bytes) {
     undecodedBytes += bytes;

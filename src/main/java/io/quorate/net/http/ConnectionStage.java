@@ -246,7 +246,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
       } else if (memory.holdBuffers(channel.bufferBytes(), retained, channel.unsentBytes())) {
         readOn(connection == null || connection.isReading());
         limitBlocking(connection);
-        if (connection != null && connection.hasLargeWindows() && !isTimerActive(Timer.WINDOWS)) {
+        if (memory.hasLargeWindows() && !isTimerActive(Timer.WINDOWS)) {
           scheduleOnce(Timer.WINDOWS, Http2ServerHandler.WINDOW_CHANGED_FOR);
         }
       } else {

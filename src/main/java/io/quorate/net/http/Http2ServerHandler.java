@@ -68,7 +68,7 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   private static final int NARROW_WINDOW_BYTES = PartialMessage.BEGUN_BYTES + 1024;
 
   /** Replaces them after a message has needed more, so that the next takes one round trip. */
-  private static final int LARGE_MESSAGE_WINDOW_BYTES = 2 << 20;
+  static final int LARGE_MESSAGE_WINDOW_BYTES = 2 << 20;
 
   /** How long windows stay narrow after the last wait, or large after the last large message. */
   static final Duration WINDOW_CHANGED_FOR = Duration.ofSeconds(10);
@@ -253,17 +253,14 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
   }
 
   @Override
-  public boolean hasLargeWindows() {
-    return initialWindowBytes == LARGE_MESSAGE_WINDOW_BYTES;
-  }
-
-  @Override
   public void fitWindows() {
     if (!context.waiting().isEmpty()) {
       setInitialWindow(NARROW_WINDOW_BYTES);
     } else if (initialWindowBytes != Http2CodecUtil.DEFAULT_WINDOW_SIZE
         && System.nanoTime() - windowNeededNanos >= WINDOW_CHANGED_FOR.toNanos()) {
       setInitialWindow(Http2CodecUtil.DEFAULT_WINDOW_SIZE);
+      // Not when the windows are narrowed, since what they have let in still waits then.
+      context.memory().holdLargeWindows(false);
     }
   }
 
@@ -271,7 +268,6 @@ final class Http2ServerHandler extends Http2ConnectionHandler implements HttpCon
     windowNeededNanos = System.nanoTime();
     if (bytes != initialWindowBytes) {
       initialWindowBytes = bytes;
-      context.memory().holdLargeWindows(hasLargeWindows());
       var _ =
           encoder()
               .writeSettings(ctx, new Http2Settings().initialWindowSize(bytes), ctx.newPromise());

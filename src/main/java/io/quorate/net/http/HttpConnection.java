@@ -30,11 +30,6 @@ interface HttpConnection {
     return 0;
   }
 
-  /** Whether the client may send large messages without waiting for their admission. */
-  default boolean hasLargeWindows() {
-    return false;
-  }
-
   /** Adapts the windows of flow control to what the latest messages have needed. */
   default void fitWindows() {}
 }

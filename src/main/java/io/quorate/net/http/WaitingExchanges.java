@@ -16,7 +16,7 @@ final class WaitingExchanges {
   /** After how long a request is refused instead. */
   static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
-  /** What a waiting exchange has received at most, unless it had a larger window before. */
+  /** What a waiting exchange has received at most, besides a large window. */
   private static final int RECEIVED_BYTES = 96 << 10;
 
   /** An exchange that can wait. */
@@ -28,36 +28,41 @@ final class WaitingExchanges {
     void refuse();
   }
 
+  /** The bytes are those that the client has sent, so that they do not count as its stall. */
+  private record Wait(long sinceNanos, int bytes) {}
+
   private final ConnectionMemory memory;
-  private final Map<Waiter, Long> sinceNanos = new LinkedHashMap<>(0);
+  private final Map<Waiter, Wait> waits = new LinkedHashMap<>(0);
 
   WaitingExchanges(ConnectionMemory memory) {
     this.memory = memory;
   }
 
   boolean isEmpty() {
-    return sinceNanos.isEmpty();
+    return waits.isEmpty();
   }
 
   /** Adds {@code waiter}, unless it waits already. */
   void add(Waiter waiter, long nowNanos) {
-    if (sinceNanos.putIfAbsent(waiter, nowNanos) == null) {
-      memory.addWaitingBytes(RECEIVED_BYTES);
+    int window = memory.hasLargeWindows() ? Http2ServerHandler.LARGE_MESSAGE_WINDOW_BYTES : 0;
+    if (waits.putIfAbsent(waiter, new Wait(nowNanos, RECEIVED_BYTES + window)) == null) {
+      memory.addWaitingBytes(RECEIVED_BYTES + window);
     }
   }
 
   void remove(Waiter waiter) {
-    if (sinceNanos.remove(waiter) != null) {
-      memory.addWaitingBytes(-RECEIVED_BYTES);
+    Wait ended = waits.remove(waiter);
+    if (ended != null) {
+      memory.addWaitingBytes(-ended.bytes());
     }
   }
 
   /** Admits or refuses the first ones. A waiter removes itself in both cases. */
   void retry(long nowNanos) {
-    for (int left = sinceNanos.size(); left > 0 && !isEmpty(); left--) {
-      Map.Entry<Waiter, Long> first = sinceNanos.entrySet().iterator().next();
+    for (int left = waits.size(); left > 0 && !isEmpty(); left--) {
+      Map.Entry<Waiter, Wait> first = waits.entrySet().iterator().next();
       if (!first.getKey().readIfAdmitted()) {
-        if (nowNanos - first.getValue() < WAIT_MAX.toNanos()) {
+        if (nowNanos - first.getValue().sinceNanos() < WAIT_MAX.toNanos()) {
           return;
         }
         first.getKey().refuse();
