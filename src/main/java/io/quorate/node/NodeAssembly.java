@@ -78,6 +78,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -193,7 +194,7 @@ final class NodeAssembly {
             history,
             diskSpace,
             actors.leases());
-    LeaseKeys keys = new LeaseKeys(reader, keyReads, threads.readerPool(), heap);
+    LeaseKeys keys = new LeaseKeys(reader, keyReads, shortReaders(), heap);
     leasePort = new NodeLeasePort(state, requests, cluster, handler, keys, heap, metrics);
   }
 
@@ -229,9 +230,13 @@ final class NodeAssembly {
     return diskSpace.whenRoom(() -> listeners.format().apply(format));
   }
 
+  private Executor shortReaders() {
+    return threads.system().dispatchers().lookup(Dispatchers.shortReaders());
+  }
+
   private KeyReads newKeyReads() {
     return new KeyReads(
-        threads.system().dispatchers().lookup(Dispatchers.shortReaders()),
+        shortReaders(),
         clock,
         host::majorFaults,
         () -> state.summary().appliedIndex(),

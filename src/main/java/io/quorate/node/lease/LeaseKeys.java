@@ -32,7 +32,7 @@ public final class LeaseKeys implements LeasePort.Keys {
   private final Executor pool;
   private final HeapAccount heap;
 
-  /** A reader that uses {@code pool} for leases with many keys. */
+  /** A reader that uses {@code pool} for leases with many keys; long ranges must not fill it. */
   public LeaseKeys(StoreReader store, KeyReads keyReads, Executor pool, HeapAccount heap) {
     this.store = store;
     this.shortReads = keyReads.of(this);

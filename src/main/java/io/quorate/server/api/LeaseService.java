@@ -60,8 +60,8 @@ final class LeaseService implements Lease, Renewal {
    *
    * @param quota refuses a grant for which there is no room
    * @param random generates 64 random bits, for the ids of leases that clients leave to the server
-   * @param keyChecks admits checks of the permissions for the keys of leases, if these are many
-   * @param keyLists admits the listing of these keys, which also waits for the leader
+   * @param keyChecks admits the checks of renewals, if their leases have many keys
+   * @param keyLists admits the listing of keys and of leases, which no renewal waits for
    */
   record Shared(
       ActorRef<LeaseActor.Command> actor,
@@ -166,11 +166,9 @@ final class LeaseService implements Lease, Renewal {
     return port.keys()
         .checkIfFew(id, check)
         .thenCompose(isChecked ->
-            isChecked ? CompletableFuture.completedFuture(null) : checkInTurn(List.of(id), check));
-  }
-
-  private CompletionStage<Void> checkInTurn(List<Long> ids, Consumer<Bytes> check) {
-    return shared.keyChecks().take(call, () -> port.keys().check(ids, check));
+            isChecked
+                ? CompletableFuture.completedFuture(null)
+                : shared.keyChecks().take(call, () -> port.keys().check(List.of(id), check)));
   }
 
   private CompletionStage<LeaseKeepAliveResponse> renewPermitted(long id) {
@@ -235,7 +233,10 @@ final class LeaseService implements Lease, Renewal {
     access.auth().checkLoggedIn(access.client());
     return access.isRoot()
         ? CompletableFuture.completedStage(leases)
-        : checkInTurn(leases, access::readKey).thenApply(_ -> leases);
+        : shared
+            .keyLists()
+            .take(call, () -> port.keys().check(leases, access::readKey))
+            .thenApply(_ -> leases);
   }
 
   private ResponseHeader header(long revision) {
