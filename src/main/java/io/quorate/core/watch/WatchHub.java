@@ -265,13 +265,17 @@ public final class WatchHub {
     return states.wantingPrevious() > 0;
   }
 
-  /** Like {@link #onApplied}, for changes whose previous pairs were not read. */
-  public void onAppliedWithoutPrevious(List<RevisionEvents> changes) {
+  /**
+   * Like {@link #onApplied}, for changes whose previous pairs were not read. The store keeps these
+   * until {@code release} runs.
+   */
+  public void onAppliedWithoutPrevious(List<RevisionEvents> changes, Runnable release) {
     if (wantsPrevious()) {
-      onStored(changes.getLast().revision());
+      onStored(changes.getLast().revision(), release);
     } else {
       onApplied(changes);
       lacksPreviousTo = revision;
+      release.run();
     }
   }
 
@@ -390,6 +394,7 @@ public final class WatchHub {
     }
     releaseRetained();
     cancelCompacted();
+    progressRequested.removeIf(this::answerProgress);
     for (Long large = tooLarge.pollFirst(); large != null; large = tooLarge.pollFirst()) {
       if (states.unsynced().containsKey(large)) {
         return begin(catchUp.locate(large));

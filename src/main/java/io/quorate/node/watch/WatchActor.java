@@ -69,13 +69,11 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   /** A full stream can take responses again. */
   public record Writable(long streamId) implements Command {}
 
-  /**
-   * The store has changed. Revisions come in order, without gaps, and once.
-   *
-   * @param hasPrevious whether the events have their previous pairs
-   */
-  public record Applied(List<RevisionEvents> changes, boolean hasPrevious, Runnable handled)
-      implements Command {}
+  /** The store has changed. Revisions come in order, without gaps, and once. */
+  public record Applied(List<RevisionEvents> changes, Runnable handled) implements Command {}
+
+  /** The same without previous pairs, which the store keeps until {@code release} runs. */
+  public record AppliedWithoutPrevious(Applied applied, Runnable release) implements Command {}
 
   /**
    * The store has reached {@code revision}, and the events since the last message are only there.
@@ -158,6 +156,7 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Applied.class, this::onApplied)
+        .onMessage(AppliedWithoutPrevious.class, this::onAppliedWithoutPrevious)
         .onMessage(Writable.class, this::onWritable)
         .onMessage(RequestProgress.class, this::onRequestProgress)
         .onMessage(Create.class, this::onCreate)
@@ -178,11 +177,16 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
   }
 
   private Behavior<Command> onApplied(Applied applied) {
-    if (applied.hasPrevious()) {
-      hub.onApplied(applied.changes());
-    } else {
-      hub.onAppliedWithoutPrevious(applied.changes());
-    }
+    hub.onApplied(applied.changes());
+    return handled(applied);
+  }
+
+  private Behavior<Command> onAppliedWithoutPrevious(AppliedWithoutPrevious bare) {
+    hub.onAppliedWithoutPrevious(bare.applied().changes(), bare.release());
+    return handled(bare.applied());
+  }
+
+  private Behavior<Command> handled(Applied applied) {
     wantsPrevious.set(hub.wantsPrevious());
     applied.handled().run();
     return settle();
@@ -195,7 +199,7 @@ public final class WatchActor extends AbstractBehavior<WatchActor.Command> {
 
   private Behavior<Command> onUndelivered(Undelivered failed) {
     hub.onUndelivered(failed.streamId(), failed.stored(), failed.last());
-    return this;
+    return settle();
   }
 
   private Behavior<Command> onWritable(Writable writable) {

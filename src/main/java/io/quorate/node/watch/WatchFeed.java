@@ -43,9 +43,7 @@ public final class WatchFeed {
 
   /** The store has written {@code revisions}, in order. */
   public void written(List<WrittenRevision> revisions) {
-    boolean hasPrevious = revisions.stream().allMatch(WrittenRevision::hasPrevious);
     if (backlog.bytes() > backlogBytesMax
-        || (!hasPrevious && wantsPrevious())
         || revisions.stream().anyMatch(WrittenRevision::isLarge)) {
       CompactionHold.Hold hold = holds.take(revisions.get(0).revision() - 1);
       actor.tell(
@@ -60,7 +58,14 @@ public final class WatchFeed {
     }
     long queued = bytes;
     backlog.add(queued);
-    actor.tell(new WatchActor.Applied(changes, hasPrevious, () -> backlog.release(queued)));
+    WatchActor.Applied applied = new WatchActor.Applied(changes, () -> backlog.release(queued));
+    if (revisions.stream().allMatch(WrittenRevision::hasPrevious)) {
+      actor.tell(applied);
+    } else {
+      // A watch that wants them may be in the mailbox already.
+      CompactionHold.Hold hold = holds.take(revisions.get(0).revision() - 1);
+      actor.tell(new WatchActor.AppliedWithoutPrevious(applied, hold::close));
+    }
   }
 
   /** The store was compacted at {@code revision}. */

@@ -110,7 +110,8 @@ class WatchHubModelTest {
       if (hub.wantsPrevious() ? random.nextInt(10) > 0 : random.nextBoolean()) {
         hub.onApplied(changes);
       } else {
-        hub.onAppliedWithoutPrevious(changes.stream().map(FakeHistory::withoutPrevious).toList());
+        hub.onAppliedWithoutPrevious(
+            changes.stream().map(FakeHistory::withoutPrevious).toList(), () -> {});
       }
     }
 

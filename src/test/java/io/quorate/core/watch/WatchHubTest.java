@@ -413,12 +413,14 @@ class WatchHubTest {
     open();
     apply("a");
     assertThat(hub.wantsPrevious()).isFalse();
-    hub.onAppliedWithoutPrevious(List.of(FakeHistory.withoutPrevious(history.change("a"))));
+    hub.onAppliedWithoutPrevious(
+        List.of(FakeHistory.withoutPrevious(history.change("a"))), () -> {});
     WatchRequest.Options previous = new WatchRequest.Options(false, false, true, false, false);
     hub.create(1, new WatchRequest(0, key("a"), 2, previous));
     assertThat(hub.wantsPrevious()).isTrue();
     history.settle(hub);
-    hub.onAppliedWithoutPrevious(List.of(FakeHistory.withoutPrevious(history.change("a"))));
+    hub.onAppliedWithoutPrevious(
+        List.of(FakeHistory.withoutPrevious(history.change("a"))), () -> {});
     history.settle(hub);
     assertThat(out.deliveries)
         .filteredOn(Delivery.Events.class::isInstance)
@@ -427,6 +429,21 @@ class WatchHubTest {
         .containsExactly(1L, 2L);
     hub.cancel(1, 0);
     assertThat(hub.wantsPrevious()).isFalse();
+  }
+
+  @Test
+  void aCompactionDoesNotOvertakeWatchesThatWaitForPreviousPairs() {
+    open();
+    WatchRequest.Options previous = new WatchRequest.Options(false, false, true, false, false);
+    hub.create(1, new WatchRequest(0, key("a"), 0, previous));
+    List<RevisionEvents> changes = List.of(history.change("a"), history.change("a"));
+    hub.onCompacted(2);
+    hub.onAppliedWithoutPrevious(
+        changes.stream().map(FakeHistory::withoutPrevious).toList(), () -> history.compacted = 2);
+    history.settle(hub);
+    assertThat(out.take())
+        .containsExactly("created 0 @0", "events 0 @1 +a@1 prev", "events 0 @2 +a@2 prev");
+    assertThat(history.compacted).as("released").isEqualTo(2);
   }
 
   @Test

@@ -101,7 +101,7 @@ class WatchServiceTest {
   }
 
   private void apply(String... keys) {
-    actor.tell(new WatchActor.Applied(List.of(history.change(keys)), true, () -> {}));
+    actor.tell(new WatchActor.Applied(List.of(history.change(keys)), () -> {}));
   }
 
   private List<WatchResponse> responses() {
@@ -278,7 +278,7 @@ class WatchServiceTest {
       for (int j = 0; j < 100; j++) {
         changes.add(history.change("a"));
       }
-      actor.tell(new WatchActor.Applied(changes, true, () -> {}));
+      actor.tell(new WatchActor.Applied(changes, () -> {}));
     }
     await().until(() -> stats().slow() == 1);
     assertThat(out.paused).isTrue();
