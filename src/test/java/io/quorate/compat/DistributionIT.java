@@ -134,7 +134,8 @@ class DistributionIT {
   void ctlHasTheLibrariesOfUtlForSnapshotFiles() throws Exception {
     assertThat(launched("ctl", "snapshot", "status", "f")).contains("picocli", "CtlMain snapshot");
     assertThat(launched("ctl", "-w", "json", "snap", "restore", "f")).contains("picocli");
-    assertThat(launched("ctl", "snapshot", "save", "f")).doesNotContain("picocli");
+    assertThat(launched("ctl", "snapshot", "save", "f")).contains("picocli");
+    assertThat(launched("ctl", "get", "snapshot")).doesNotContain("picocli");
   }
 
   private static Stream<String> classesIn(ClassReader read) {
