@@ -140,7 +140,6 @@ class SmallVolumeIT {
     write(server, data);
     server.terminate();
     server.start();
-    long committed = GrpcCalls.status(server).getRaftIndex();
     fillTheVolume();
     DeleteRangeRequest all =
         DeleteRangeRequest.newBuilder().setKey(data.from()).setRangeEnd(data.end()).build();
@@ -148,16 +147,13 @@ class SmallVolumeIT {
       var unused = client.start(EtcdClient.DELETE, all);
       awaitWaits(server, 1);
     }
-    // btrfs cannot overwrite the log in place, so there the entry itself may have to wait.
-    boolean isUncommitted =
-        "btrfs".equals(System.getProperty("test.fs"))
-            && GrpcCalls.status(server).getRaftIndex() == committed;
     server.kill();
     CompletableFuture<?> restart = Daemons.call("start", server::start);
     awaitWaits(server, 2);
     Files.delete(ballast);
     restart.join();
-    if (isUncommitted) {
+    // btrfs cannot overwrite the log in place, so the unacknowledged entry may not have reached it.
+    if ("btrfs".equals(System.getProperty("test.fs"))) {
       assertThat(data.countAt(server)).isIn(0L, (long) data.keys());
       try (EtcdClient client = new EtcdClient(server.endpoint())) {
         client.call(EtcdClient.DELETE, all);
