@@ -7,6 +7,7 @@ import io.quorate.core.lease.LessorPromotion;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.MemtableView;
+import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.RaftConfig;
@@ -517,7 +518,9 @@ final class NodeAssembly {
   private final class RaftEvents implements RaftOwner, LessorPromotion.Listener {
     @Override
     public long timeToLog() {
-      return cluster.capabilities().agreedSeconds();
+      return state.summary().isMigrating()
+          ? RevisionTimes.UNKNOWN
+          : cluster.capabilities().agreedSeconds();
     }
 
     private final LessorPromotion promotion = new LessorPromotion(this);

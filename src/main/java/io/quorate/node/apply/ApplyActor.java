@@ -1,6 +1,7 @@
 package io.quorate.node.apply;
 
 import io.quorate.base.Check;
+import io.quorate.base.MigrationLease;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.WriteLimits;
@@ -365,7 +366,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
                 machine.versions(),
                 machine.countedBytes(),
                 machine.appliedIndex(),
-                machine.terms()));
+                machine.terms(),
+                machine.lease(MigrationLease.ID) != null));
   }
 
   private Behavior<Command> onInstall(Install install) {

@@ -1,6 +1,7 @@
 package io.quorate.node.apply;
 
 import io.quorate.base.Incarnation;
+import io.quorate.base.MigrationLease;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.AppliedTerms;
 import io.quorate.core.statemachine.ClusterMember;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param countedBytes the bytes that count towards the quota
  * @param appliedIndex the applied index
  * @param terms how the latest terms up to there began
+ * @param isMigrating whether the {@link MigrationLease} exists
  */
 public record StateSummary(
     List<ClusterMember> members,
@@ -27,7 +29,8 @@ public record StateSummary(
     ClusterVersions versions,
     long countedBytes,
     long appliedIndex,
-    AppliedTerms terms) {
+    AppliedTerms terms,
+    boolean isMigrating) {
   /**
    * The raised alarms.
    *
@@ -55,6 +58,14 @@ public record StateSummary(
   /** The same summary with other members, and the incarnation of their cluster. */
   public StateSummary withCluster(List<ClusterMember> others, long theirIncarnation) {
     return new StateSummary(
-        others, removed, theirIncarnation, raised, versions, countedBytes, appliedIndex, terms);
+        others,
+        removed,
+        theirIncarnation,
+        raised,
+        versions,
+        countedBytes,
+        appliedIndex,
+        terms,
+        isMigrating);
   }
 }

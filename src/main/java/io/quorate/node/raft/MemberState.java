@@ -57,7 +57,8 @@ public final class MemberState {
             ClusterVersions.INITIAL,
             0,
             appliedIndex,
-            AppliedTerms.NONE);
+            AppliedTerms.NONE,
+            false);
   }
 
   /** The id of the cluster. */

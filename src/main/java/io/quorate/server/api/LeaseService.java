@@ -3,6 +3,7 @@ package io.quorate.server.api;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.MigrationLease;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.core.lease.Lessor;
@@ -115,6 +116,11 @@ final class LeaseService implements Lease, Renewal {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
     long id = request.getID() != 0 ? request.getID() : Lessor.randomId(shared.random());
+    if (id == MigrationLease.ID
+        && authenticator.isOn()
+        && !authenticator.access(context).isRoot()) {
+      throw EtcdError.PERMISSION_DENIED.exception();
+    }
     AuthInfo client = authenticator.client(context);
     StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
     return heap.withRoomFor(1, () -> port.propose(client, command))

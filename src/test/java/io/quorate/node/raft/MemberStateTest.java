@@ -24,7 +24,8 @@ class MemberStateTest {
             ClusterVersions.INITIAL,
             StateMachine.EMPTY_STORE_BYTES + storedBytes,
             0,
-            AppliedTerms.NONE));
+            AppliedTerms.NONE,
+            false));
     return state.isBlank();
   }
 

@@ -130,7 +130,8 @@ class NoSpaceAlarmActorTest {
         ClusterVersions.INITIAL,
         countedBytes,
         1,
-        AppliedTerms.NONE);
+        AppliedTerms.NONE,
+        false);
   }
 
   /** Lets the actor do {@code count} checks. */

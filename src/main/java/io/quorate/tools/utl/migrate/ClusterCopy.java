@@ -173,6 +173,11 @@ final class ClusterCopy implements AutoCloseable {
    * @throws CommandException if a transaction would get or has got another revision
    */
   int apply(List<List<MvccKeyValue>> revisions) throws Refusal {
+    try {
+      leases.mark();
+    } catch (ClientException.Refused e) {
+      throw new Refusal(refusal(revisions.getFirst(), e));
+    }
     List<Txn> batch = batch(revisions.subList(0, Math.min(revisions.size(), batchRevisions)));
     if (batch.isEmpty()) {
       Rewrite rewrite = new Rewrite(to, revisions.getFirst());

@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.migrate;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.MigrationLease;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Lease;
@@ -30,9 +31,13 @@ final class LeaseCopy {
   /** Well below the shortest TTL that a cluster grants by default. */
   private static final Duration RESUME_EVERY = Duration.ofMillis(500);
 
+  /** How long the copy records no times after an interrupted migration. */
+  private static final Duration MARK_TTL = Duration.ofMinutes(1);
+
   private final Leases from;
   private final Leases to;
   private final Map<Long, Lease> kept = new HashMap<>();
+  private Optional<Lease> mark = Optional.empty();
   private long resumedNanos = System.nanoTime();
 
   LeaseCopy(Client from, Client to) {
@@ -42,7 +47,26 @@ final class LeaseCopy {
 
   /** Begins to renew the leases that the copy has. */
   void keepPresent() {
-    keep(Calls.result(to.list()));
+    keep(ids(to));
+  }
+
+  /** Makes sure that the copy has the {@link MigrationLease}. Cheap while it does. */
+  void mark() {
+    if (mark.filter(Lease::isHeld).isEmpty()) {
+      Calls.result(unless(EtcdError.LEASE_EXIST, to.grant(MigrationLease.ID, MARK_TTL)));
+      mark = Calls.result(unless(EtcdError.LEASE_NOT_FOUND, to.keep(MigrationLease.ID)));
+    }
+  }
+
+  /** Lets the following revisions of the copy have times. */
+  void unmark() {
+    Calls.result(
+        unless(EtcdError.LEASE_NOT_FOUND, to.revoke(MigrationLease.ID).thenApply(_ -> true)));
+  }
+
+  /** The leases of the clients of {@code cluster}. */
+  private static List<Long> ids(Leases cluster) {
+    return Calls.result(cluster.list()).stream().filter(id -> id != MigrationLease.ID).toList();
   }
 
   /** Renews again what was given up while the copy did not respond. Cheap enough for any loop. */
@@ -94,8 +118,8 @@ final class LeaseCopy {
    * @return the first difference that remains
    */
   Optional<String> synchronize() {
-    Map<Long, Duration> source = granted(from, Calls.result(from.list()));
-    Map<Long, Duration> copy = granted(to, Calls.result(to.list()));
+    Map<Long, Duration> source = granted(from, ids(from));
+    Map<Long, Duration> copy = granted(to, ids(to));
     Set<Long> wrong = differing(source, copy);
     wrong.retainAll(copy.keySet());
     revokeUnused(wrong).forEach(copy::remove);
@@ -103,7 +127,7 @@ final class LeaseCopy {
     missing.keySet().removeAll(copy.keySet());
     grant(missing);
     keep(copy.keySet());
-    Map<Long, Duration> now = granted(to, Calls.result(to.list()));
+    Map<Long, Duration> now = granted(to, ids(to));
     return differing(source, now).stream()
         .findFirst()
         .map(id ->

@@ -3,6 +3,7 @@ package io.quorate.tools.utl.migrate;
 import io.quorate.base.Heap;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
+import io.quorate.client.Cluster;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.backup.BackupException;
@@ -89,6 +90,9 @@ final class Migration implements AutoCloseable {
   /** The revisions after {@link #copied} that have left the spool. */
   private final List<List<MvccKeyValue>> pending = new ArrayList<>();
 
+  /** The client URLs of a source with several members, which outlives the one that was named. */
+  private final List<String> sourceUrls = new ArrayList<>();
+
   private @Nullable Feed feed;
   private long copied;
   private Optional<Match> verified = Optional.empty();
@@ -129,6 +133,10 @@ final class Migration implements AutoCloseable {
    */
   Match run(BooleanSupplier isLast) throws InterruptedException {
     follow(isLast);
+    List<Cluster.Member> members = Calls.result(from.cluster().members());
+    if (members.size() > 1) {
+      members.forEach(member -> sourceUrls.addAll(member.clientUrls()));
+    }
     Fence fence = new Fence(from.maintenance());
     boolean wasRaised = fence.isRaised();
     report.accept("fencing the source; \"migrate --lift-fence\" lets it accept writes again");
@@ -141,7 +149,9 @@ final class Migration implements AutoCloseable {
       if (!isFenced(from)) {
         throw ClusterCopy.failed("somebody has lifted the fence of the source: run this again");
       }
-      return conclude(found);
+      Match last = conclude(found);
+      leases.unmark();
+      return last;
     } catch (RuntimeException e) {
       report.accept(
           !wasRaised && isLifted(fence)
@@ -304,11 +314,14 @@ final class Migration implements AutoCloseable {
    */
   void keepLeases(BooleanSupplier isStopped, Consumer<String> tell) throws InterruptedException {
     long answeredNanos = System.nanoTime();
-    try (Client source =
-        fromSide.builder().apply(fromSide.endpoints()).callTimeout(SOURCE_TIMEOUT).open()) {
+    List<Client> sources = new ArrayList<>(List.of(openSource(fromSide.endpoints())));
+    try {
+      if (leases.count() > 0) {
+        sourceUrls.forEach(url -> openIfFenced(url).ifPresent(sources::add));
+      }
       for (boolean isFirst = true; leases.count() > 0; isFirst = false) {
         boolean isConfirmed = isStopped.getAsBoolean();
-        boolean answers = followExpiries(source);
+        boolean answers = sources.stream().anyMatch(this::followExpiries);
         if (answers) {
           answeredNanos = System.nanoTime();
         } else if (isConfirmed) {
@@ -320,12 +333,27 @@ final class Migration implements AutoCloseable {
         }
         if (leases.count() > 0 && (isReportDue() || isFirst || isConfirmed)) {
           tell.accept(
-              "renewing %d leases in the copy, since the source %s: stop it, and press Enter"
+              "renewing %d leases in the copy, since the source %s: stop all its members, and press Enter"
                   .formatted(leases.count(), answers ? "still has them" : "may still have them"));
         }
         Thread.sleep(LAG_MAX);
         leases.resume();
       }
+    } finally {
+      sources.forEach(Client::close);
+    }
+  }
+
+  private Client openSource(List<String> endpoints) {
+    return fromSide.builder().apply(endpoints).callTimeout(SOURCE_TIMEOUT).open();
+  }
+
+  /** From here, the URL that a member advertises may lead nowhere, or to another cluster. */
+  private Optional<Client> openIfFenced(String url) {
+    try (Client probe = openSource(List.of(url))) {
+      return isFenced(probe) ? Optional.of(openSource(List.of(url))) : Optional.empty();
+    } catch (ClientException | IllegalArgumentException e) {
+      return Optional.empty();
     }
   }
 

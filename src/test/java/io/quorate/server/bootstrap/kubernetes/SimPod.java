@@ -341,7 +341,8 @@ final class SimPod implements MemberChanges.Cluster, MemberChanges.PromotionList
             ClusterVersions.INITIAL,
             StateMachine.EMPTY_STORE_BYTES,
             0,
-            AppliedTerms.NONE));
+            AppliedTerms.NONE,
+            false));
     state.update(
         new RaftStatus(
             leader.equals(Optional.of(this)) ? RoleKind.LEADER : RoleKind.FOLLOWER,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.MigrationLease;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
@@ -15,6 +16,9 @@ import io.quorate.client.Lease;
 import io.quorate.client.Put;
 import io.quorate.client.Txn;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.embedded.Quorate;
+import io.quorate.embedded.QuorateMember;
+import io.quorate.embedded.QuorateOptions;
 import io.quorate.platform.log.ProgressBar;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.SnapshotFixtures;
@@ -26,6 +30,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -526,6 +531,54 @@ class MigrationTest {
         });
     assertThat(told.getFirst()).contains("the source still has them");
     assertThat(told.getLast()).contains("the source may still have them");
+  }
+
+  @Test
+  void keepsRenewingWhileOtherMembersOfTheSourceServe() throws Exception {
+    Quorate three = Quorate.start(QuorateOptions.defaults().withMembers(3));
+    open.add(0, three);
+    QuorateMember named =
+        three.members().stream().filter(m -> !m.isLeader()).findAny().orElseThrow();
+    three.endpoints().forEach(url -> endpoints.put(url.toString(), url.toString()));
+    endpoints.put("source", named.endpoint().toString());
+    source = connect("source");
+    open.add(0, source);
+    Migration migration = cutOverWithLock(result(source.leases().grant(HOUR)));
+    List<String> told = new ArrayList<>();
+    migration.keepLeases(
+        () -> true,
+        line -> {
+          told.add(line);
+          (told.size() == 1 ? List.of(named) : three.members()).forEach(QuorateMember::kill);
+        });
+    assertThat(told).hasSize(2).allMatch(line -> line.contains("the source still has them"));
+  }
+
+  @Test
+  void givesTimesOnlyToRevisionsAfterTheCutover() throws Exception {
+    result(source.put("a", "1"));
+    result(source.put("a", "2"));
+    migrate();
+    assertThat(result(copy.leases().list())).isEmpty();
+    Instant later = Instant.now().plusSeconds(60);
+    assertThat(result(copy.maintenance().revisionAt(later))).isZero();
+    result(copy.put("a", "3"));
+    assertThat(result(copy.maintenance().revisionAt(later))).isEqualTo(4);
+  }
+
+  @Test
+  void letsOnlyRootTurnOffTheTimes() {
+    for (String name : List.of("root", "tenant")) {
+      result(copy.auth().addUser(name, "pw"));
+    }
+    result(copy.auth().grantRole("root", "root"));
+    result(copy.auth().enable());
+    try (Client tenant = builder(List.of("copy")).user("tenant", "pw").open();
+        Client root = builder(List.of("copy")).user("root", "pw").open()) {
+      assertThatThrownBy(() -> result(tenant.leases().grant(MigrationLease.ID, HOUR)))
+          .hasMessageEndingWith("permission denied");
+      result(root.leases().grant(MigrationLease.ID, HOUR));
+    }
   }
 
   @Test
