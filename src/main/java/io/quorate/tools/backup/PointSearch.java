@@ -89,11 +89,12 @@ public final class PointSearch {
     if (revision < chain.base().revision() && revision < oldestIn(chain.base())) {
       throw noRevision(revision);
     }
-    return chain.parts().stream()
-        .filter(part -> part.revision() == revision)
-        .reduce((older, newer) -> newer)
-        .map(part -> RestorePoint.of(chain, part))
-        .orElseGet(() -> between(chain, revision, part -> true, part -> true));
+    // Users change without a new revision, so its first and last backup may differ.
+    List<BackupPart> same =
+        chain.parts().stream().filter(part -> part.revision() == revision).toList();
+    return same.isEmpty()
+        ? between(chain, revision, part -> true, part -> true)
+        : new RestorePoint(chain, revision, Optional.of(same.getFirst()), same.getLast());
   }
 
   private long oldestIn(BackupPart base) throws IOException {

@@ -104,6 +104,17 @@ class ExactRestoreTest {
   }
 
   @Test
+  void asksWhichUsersIfTheyChangedWithinARevision() {
+    get(client.auth().addUser("app", "pw"));
+    String revision = "--revision=" + put("a");
+    backUp();
+    get(client.auth().deleteUser("app"));
+    backUp();
+    assertThat(refused(revision)).contains("--users earlier or --users later");
+    assertThat(restored(revision, "--users=earlier")).contains("restored revision 2");
+  }
+
+  @Test
   void takesASecondBetweenTwoChainsFromTheHistoryOfTheNextBase() throws Exception {
     String longKey = "k".repeat(600);
     put("again");
