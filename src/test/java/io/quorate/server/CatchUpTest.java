@@ -122,7 +122,9 @@ class CatchUpTest {
       for (String page : List.of("/version", "/metrics", "/livez", "/health?serializable=true")) {
         assertThat(status(member, page)).as(page).isEqualTo(200);
       }
-      assertThat(save(member)).contains("without a client certificate", "utl export");
+      assertThat(save(member))
+          .contains("without a client certificate", "utl export")
+          .doesNotContain("attempts");
       assertThat(calls)
           .allSatisfy(call -> assertThat(get(call)).contains(MemberState.NOT_CAUGHT_UP));
     }

@@ -141,8 +141,13 @@ final class CatchUpInterceptor implements MethodTable.Interceptor {
               then.run();
             } else {
               boolean hasCopy = rpc == Rpc.SNAPSHOT && state.isLoneSurvivor() && !state.isBlank();
-              String text = MemberState.NOT_CAUGHT_UP + (hasCopy ? OFFLINE_REMEDY : "");
-              otherwise.accept(new EtcdException(EtcdError.Code.UNAVAILABLE, text));
+              // A client repeats an unavailable call, and would show the remedy minutes later.
+              otherwise.accept(
+                  hasCopy
+                      ? new EtcdException(
+                          EtcdError.Code.FAILED_PRECONDITION,
+                          MemberState.NOT_CAUGHT_UP + OFFLINE_REMEDY)
+                      : new EtcdException(EtcdError.Code.UNAVAILABLE, MemberState.NOT_CAUGHT_UP));
             }
           }
         }.guardedBy(context.guard()));
