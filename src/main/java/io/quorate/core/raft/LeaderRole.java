@@ -15,7 +15,8 @@ final class LeaderRole extends RaftRole {
   private final Replicator replicator;
   private final ReadIndexQueue reads;
   private final Inflights proposals;
-  // Forwarded proposals that wait for room in the window. Their senders wait for them, too.
+  // Forwarded proposals that wait for the end of a temporary refusal. If this member loses its
+  // leadership meanwhile, their senders propose them again.
   private final Deque<Message.Propose> deferred = new ArrayDeque<>();
   private final LongUnaryOperator matches;
   private long deferredBytes;
@@ -166,7 +167,9 @@ final class LeaderRole extends RaftRole {
   // the same time have overlapping majorities (dissertation, section 4.1).
   private ProposeResult checkConfChange(Bytes payload) {
     if (core.log().hasUnappliedConfChange(core.log().last())) {
-      return ProposeResult.CHANGE_PENDING;
+      return core.log().hasUnappliedConfChange(core.log().commit())
+          ? ProposeResult.CHANGE_APPLYING
+          : ProposeResult.CHANGE_PENDING;
     }
     try {
       Reconfiguration.apply(core.membership(), ConfChange.decode(payload));
@@ -342,12 +345,7 @@ final class LeaderRole extends RaftRole {
   private void proposeDeferred() {
     while (!deferred.isEmpty()) {
       Message.Propose next = deferred.element();
-      ProposeResult result = propose(next.entryKind(), next.payloads());
-      // A follower can apply a committed change, and send the next, before this member applies it.
-      boolean followsCommitted =
-          result == ProposeResult.CHANGE_PENDING
-              && core.log().hasUnappliedConfChange(core.log().commit());
-      if (result == ProposeResult.TOO_MANY_BYTES || followsCommitted) {
+      if (propose(next.entryKind(), next.payloads()).isTemporary()) {
         return;
       }
       deferredBytes -= sizeBytes(deferred.remove().payloads());

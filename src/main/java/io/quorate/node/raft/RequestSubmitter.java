@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.HardState;
@@ -16,6 +17,7 @@ import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.RaftInbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Passes the requests of this member's clients to {@link RaftCore}, except those that have timed
@@ -145,7 +147,7 @@ final class RequestSubmitter {
     int expiries = 0;
     for (RaftInbox.Proposal proposal : queued) {
       if (proposal.kind() == LogEntry.Kind.CONF_CHANGE) {
-        change(raft, proposal);
+        refused |= !change(raft, proposal);
       } else if (proposal.leaderTerm() == RaftInbox.ANY_TERM) {
         commands.add(proposal);
       } else if (!isLeaderOf(raft, proposal.leaderTerm())) {
@@ -160,7 +162,7 @@ final class RequestSubmitter {
         proposals.failed(proposal.id(), EtcdError.LEASE_NOT_FOUND.exception());
       }
     }
-    refused = !commands.isEmpty() && !propose(raft, commands);
+    refused |= !commands.isEmpty() && !propose(raft, commands);
     if (!refused && !inbox.isEmpty()) {
       inbox.wake();
     }
@@ -168,18 +170,26 @@ final class RequestSubmitter {
 
   /** Proposes {@code commands}; false if the leader takes none at the moment. */
   private boolean propose(RaftCore raft, List<RaftInbox.Proposal> commands) {
-    commands.forEach(proposal -> proposals.submitted(proposal.id(), raft.term()));
-    ProposeResult result =
-        raft.propose(
-            stamper.stamped(raft, commands.stream().map(RaftInbox.Proposal::data).toList()));
-    if (result == ProposeResult.TRANSFERRING || result == ProposeResult.TOO_MANY_BYTES) {
-      // They wait for the end of the transfer, or until earlier entries are applied.
-      commands.forEach(proposal -> proposals.notSubmitted(proposal.id()));
-      inbox.putBack(commands);
+    List<Bytes> payloads = commands.stream().map(RaftInbox.Proposal::data).toList();
+    return submit(raft, commands, () -> raft.propose(stamper.stamped(raft, payloads)));
+  }
+
+  private boolean change(RaftCore raft, RaftInbox.Proposal proposal) {
+    return submit(
+        raft, List.of(proposal), () -> raft.proposeConfChange(ConfChange.decode(proposal.data())));
+  }
+
+  private boolean submit(
+      RaftCore raft, List<RaftInbox.Proposal> batch, Supplier<ProposeResult> proposer) {
+    batch.forEach(proposal -> proposals.submitted(proposal.id(), raft.term()));
+    ProposeResult result = proposer.get();
+    if (result.isTemporary()) {
+      batch.forEach(proposal -> proposals.notSubmitted(proposal.id()));
+      inbox.putBack(batch);
       return false;
     }
     if (!result.accepted()) {
-      commands.forEach(proposal -> refuse(proposal.id(), result));
+      batch.forEach(proposal -> refuse(proposal.id(), result));
     }
     return true;
   }
@@ -188,20 +198,11 @@ final class RequestSubmitter {
     return raft.roleKind() == RoleKind.LEADER && raft.term() == term;
   }
 
-  private void change(RaftCore raft, RaftInbox.Proposal proposal) {
-    proposals.submitted(proposal.id(), raft.term());
-    ProposeResult result = raft.proposeConfChange(ConfChange.decode(proposal.data()));
-    if (!result.accepted()) {
-      refuse(proposal.id(), result);
-    }
-  }
-
   private void refuse(long id, ProposeResult result) {
     EtcdError error =
         switch (result) {
-          case TOO_MANY_BYTES, CHANGE_PENDING -> EtcdError.REQUEST_TOO_MANY_REQUESTS;
+          case CHANGE_PENDING -> EtcdError.REQUEST_TOO_MANY_REQUESTS;
           case CHANGE_ILLEGAL -> EtcdError.UNHEALTHY;
-          case TRANSFERRING -> EtcdError.LEADER_CHANGED;
           default -> EtcdError.NO_LEADER;
         };
     proposals.failUnapplied(id, error.exception());

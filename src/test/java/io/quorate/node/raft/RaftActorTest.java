@@ -266,6 +266,24 @@ class RaftActorTest {
   }
 
   @Test
+  void aChangeWaitsUntilTheCommittedOneBeforeItIsApplied() {
+    ConfChange add = changeOf(ConfChange.Op.ADD_LEARNER);
+    ConfChange remove = changeOf(ConfChange.Op.REMOVE);
+    inbox.put(RaftInbox.Proposal.change(1, add));
+    bootstrap(ALONE);
+    await().until(() -> world.status.commit() == 3);
+
+    inbox.put(RaftInbox.Proposal.change(2, remove));
+    raft.tell(new RaftCommand.Applied(3, List.of(new ApplyActor.ConfChanged(3, add)), false));
+
+    await().until(() -> world.status.commit() == 4);
+  }
+
+  private static ConfChange changeOf(ConfChange.Op op) {
+    return new ConfChange(ConfChange.Mode.AUTO, List.of(new ConfChange.Step(op, 2)), Bytes.EMPTY);
+  }
+
+  @Test
   void stopsIfTheLogLacksEntriesOfTheStore() {
     start(new SnapshotMeta(5, 2, THREE), Optional.empty());
     apply.expectTerminated(raft, WaitLimit.MAX);
