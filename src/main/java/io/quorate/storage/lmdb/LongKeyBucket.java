@@ -75,6 +75,24 @@ final class LongKeyBucket {
   }
 
   static List<LongKeyTable.LongKeyEntry> decode(ByteBuffer lmdbKey, ByteBuffer in) {
+    ByteReader reader = verified(lmdbKey, in);
+    List<LongKeyTable.LongKeyEntry> entries = new ArrayList<>();
+    while (!reader.isAtEnd()) {
+      entries.add(
+          new LongKeyTable.LongKeyEntry(
+              reader.getBytes(),
+              new Revision(reader.getVarLong(), reader.getVarInt()),
+              reader.getBoolean()));
+    }
+    return entries;
+  }
+
+  /** The suffix of the first entry. */
+  static Bytes firstSuffix(ByteBuffer lmdbKey, ByteBuffer in) {
+    return verified(lmdbKey, in).getBytes();
+  }
+
+  private static ByteReader verified(ByteBuffer lmdbKey, ByteBuffer in) {
     if (in.remaining() <= Integer.BYTES) {
       throw new CorruptStoreException("bucket of " + in.remaining() + " bytes");
     }
@@ -85,16 +103,7 @@ final class LongKeyBucket {
       throw new CorruptStoreException(
           String.format("bucket checksum is %08x, expected %08x", actual, expected));
     }
-    ByteReader reader = new ByteReader(bytes);
-    List<LongKeyTable.LongKeyEntry> entries = new ArrayList<>();
-    while (!reader.isAtEnd()) {
-      entries.add(
-          new LongKeyTable.LongKeyEntry(
-              reader.getBytes(),
-              new Revision(reader.getVarLong(), reader.getVarInt()),
-              reader.getBoolean()));
-    }
-    return entries;
+    return new ByteReader(bytes);
   }
 
   private static int checksum(ByteBuffer lmdbKey, Bytes bytes) {

@@ -1,6 +1,7 @@
 package io.quorate.storage.lmdb;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Check;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.nio.ByteBuffer;
@@ -17,7 +18,7 @@ import org.lmdbjava.Txn;
  * newest revision). Values are only in {@code revs}.
  *
  * <p>The LMDB key of a bucket ends with its ordinal. Ordinals ascend with the keys, with gaps; see
- * {@link BucketOrdinals}. A binary search over the ordinals finds a bucket, with at most 64 seeks.
+ * {@link BucketOrdinals}. A binary search over the ordinals finds a bucket.
  */
 final class LongKeyTable {
   /** The length of the prefix that is part of the LMDB key, in bytes. */
@@ -143,25 +144,28 @@ final class LongKeyTable {
     if (low == BucketOrdinals.END) {
       return null;
     }
-    // The ordinal of the bucket is at least low, and below high.
-    List<LongKeyEntry> best = LongKeyBucket.decode(cursor.key(), cursor.val());
-    long high = BucketOrdinals.END;
-    while (low + 1 < high) {
-      long middle = low + (high - low) / 2;
-      long found = ordinalAfter(cursor, sought, middle - 1);
-      if (found >= high) {
-        high = middle;
-        continue;
-      }
-      List<LongKeyEntry> entries = LongKeyBucket.decode(cursor.key(), cursor.val());
-      if (entries.get(0).suffix().compareTo(suffix) <= 0) {
+    // Both bounds are ordinals of buckets, so the gaps between these cost no steps.
+    long high = ordinalBefore(cursor, sought, BucketOrdinals.END);
+    while (low < high) {
+      long found = ordinalAfter(cursor, sought, low + (high - low) / 2);
+      if (LongKeyBucket.firstSuffix(cursor.key(), cursor.val()).compareTo(suffix) <= 0) {
         low = found;
-        best = entries;
       } else {
-        high = middle;
+        high = ordinalBefore(cursor, sought, found);
       }
     }
-    return new LocatedBucket(low, best);
+    ordinalAfter(cursor, sought, low - 1);
+    return new LocatedBucket(low, LongKeyBucket.decode(cursor.key(), cursor.val()));
+  }
+
+  /**
+   * Moves to the last bucket below {@code ordinal} with the prefix of {@code sought}, which has
+   * one.
+   */
+  private static long ordinalBefore(Cursor<ByteBuffer> cursor, ByteBuffer sought, long ordinal) {
+    boolean hasLater = cursor.get(sought.putLong(ORDINAL_AT, ordinal), GetOp.MDB_SET_RANGE);
+    Check.that(hasLater ? cursor.prev() : cursor.last(), "no bucket before %d", ordinal);
+    return cursor.key().getLong(cursor.key().position() + ORDINAL_AT);
   }
 
   /**
