@@ -38,17 +38,19 @@ final class AlarmTable {
 
   /** The active alarms, in order. */
   List<Alarm> all() {
-    return List.copyOf(alarms.keySet());
+    return alarms.isEmpty() ? List.of() : List.copyOf(alarms.keySet());
   }
 
   /** Those of {@link #all} that the quota raised. */
   List<Alarm> byQuota() {
-    return alarms.keySet().stream().filter(alarm -> alarms.get(alarm) == Raised.BY_QUOTA).toList();
+    return alarms.isEmpty()
+        ? List.of()
+        : all().stream().filter(alarm -> alarms.get(alarm) == Raised.BY_QUOTA).toList();
   }
 
   /** Whether an alarm of {@code type} is active for any member. */
   boolean isRaised(Alarm.Type type) {
-    return alarms.keySet().stream().anyMatch(alarm -> alarm.type() == type);
+    return !alarms.isEmpty() && alarms.keySet().stream().anyMatch(alarm -> alarm.type() == type);
   }
 
   /** Applies {@code command}; returns the alarms that its response lists. */

@@ -81,7 +81,7 @@ final class MemberTable {
 
   /** The members, by id. */
   List<ClusterMember> all() {
-    return new ArrayList<>(members.values());
+    return List.copyOf(members.values());
   }
 
   /** The ids of members that were removed. */
