@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The command {@code quorate ctl}. */
 public final class CtlMain {
@@ -58,20 +57,18 @@ public final class CtlMain {
             variables);
     String training = System.getProperty("quorate.train");
     boolean isTraining = training != null && args.length == 0;
-    // The end of the process closes connections, too, and is quicker.
-    System.exit(
-        isTraining ? Training.run(Path.of(training)) : execute(standard, session -> {}, arguments));
+    System.exit(isTraining ? Training.run(Path.of(training)) : execute(standard, arguments));
   }
 
   /** Executes the command within another program, and returns its exit code. */
   public static int execute(Standard standard, String... args) {
-    return execute(standard, Session::close, List.of(args));
+    return execute(standard, List.of(args));
   }
 
-  private static int execute(Standard standard, Consumer<Session> end, List<String> args) {
+  private static int execute(Standard standard, List<String> args) {
     int exit;
     try {
-      exit = run(standard, end, args);
+      exit = run(standard, args);
       standard.out().flush();
     } catch (CommandException e) {
       exit = refused(standard, e);
@@ -90,7 +87,7 @@ public final class CtlMain {
     return e.exit();
   }
 
-  private static int run(Standard standard, Consumer<Session> end, List<String> args) {
+  private static int run(Standard standard, List<String> args) {
     CommandLine line = CommandLine.find(Commands.root(), args);
     List<String> arguments;
     try {
@@ -117,7 +114,8 @@ public final class CtlMain {
       try {
         action.run(session, arguments);
       } finally {
-        end.accept(session);
+        // At its exit, the JVM would wait for 300 ms for threads that wait for sockets.
+        session.close();
       }
     }
     return Exit.SUCCESS;

@@ -44,23 +44,24 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "and exports one to it. Verifies, repairs, defragments and dumps the data of stopped"
           + " members.",
       ""
-    },
-    subcommands = {
-      SnapshotCommand.class,
-      BackupCommand.class,
-      ImportCommand.class,
-      ExportCommand.class,
-      MigrateCommand.class,
-      HashKvCommand.class,
-      VerifyCommand.class,
-      RepairCommand.class,
-      ForceNewClusterCommand.class,
-      DumpCommand.class,
-      DefragCommand.class,
-      ChartSecretsCommand.class,
-      VersionCommand.class
     })
 public final class UtlMain implements Runnable {
+
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          SnapshotCommand.class,
+          BackupCommand.class,
+          ImportCommand.class,
+          ExportCommand.class,
+          MigrateCommand.class,
+          HashKvCommand.class,
+          VerifyCommand.class,
+          RepairCommand.class,
+          ForceNewClusterCommand.class,
+          DumpCommand.class,
+          DefragCommand.class,
+          ChartSecretsCommand.class,
+          VersionCommand.class);
 
   private static final int HELP_COLUMNS = 100;
 
@@ -94,7 +95,7 @@ public final class UtlMain implements Runnable {
 
   /** Executes the command, and returns its exit code. The writers must flush each line. */
   public static int execute(PrintWriter out, PrintWriter err, String... args) {
-    CommandLine line = new CommandLine(new UtlMain());
+    CommandLine line = commandLine(args);
     line.setUsageHelpWidth(HELP_COLUMNS);
     line.setOut(out);
     line.setErr(err);
@@ -106,6 +107,20 @@ public final class UtlMain implements Runnable {
           default -> refused(err, e.toString(), Exit.ERROR);
         });
     return CommandRunner.execute(line, args);
+  }
+
+  /**
+   * The command that {@code args} begin with, or else all, which take a tenth of a second to build.
+   */
+  public static CommandLine commandLine(String... args) {
+    List<Class<?>> named =
+        COMMANDS.stream()
+            .filter(
+                type -> args.length > 0 && type.getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+    CommandLine line = new CommandLine(new UtlMain());
+    (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);
+    return line;
   }
 
   private static int refused(PrintWriter err, String why, int exit) {

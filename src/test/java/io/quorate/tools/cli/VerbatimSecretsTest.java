@@ -17,7 +17,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 import tools.jackson.databind.node.StringNode;
@@ -49,13 +48,17 @@ class VerbatimSecretsTest {
 
   /** Picocli interpolates a default value again after it has inserted a variable. */
   @ParameterizedTest
-  @ValueSource(classes = {UtlMain.class, BenchMain.class, ChaosMain.class})
-  void noTextComesFromAnInterpolatedDefault(Class<?> tool) {
-    assertThat(
-            commands(new CommandLine(tool)).flatMap(one -> one.getCommandSpec().options().stream()))
+  @MethodSource("tools")
+  void noTextComesFromAnInterpolatedDefault(CommandLine tool) {
+    assertThat(commands(tool).flatMap(one -> one.getCommandSpec().options().stream()))
         .filteredOn(option -> !option.typeInfo().isBoolean())
         .isNotEmpty()
         .allSatisfy(option -> assertThat(declaredDefault(option)).doesNotContain("$"));
+  }
+
+  static Stream<CommandLine> tools() {
+    return Stream.of(
+        UtlMain.commandLine(), new CommandLine(BenchMain.class), new CommandLine(ChaosMain.class));
   }
 
   private static Stream<CommandLine> commands(CommandLine root) {
@@ -82,7 +85,7 @@ class VerbatimSecretsTest {
 
   private static String parsed(String flag, String... args) {
     List<String> values = new ArrayList<>(List.of("not parsed"));
-    CommandLine line = new CommandLine(UtlMain.class);
+    CommandLine line = UtlMain.commandLine();
     line.setExecutionStrategy(result -> {
       values.set(0, result.subcommand().matchedOptionValue(flag, "not matched"));
       return 0;

@@ -34,8 +34,7 @@ class BackupManifestTest {
         ((List<?>) at(pod, "containers", "args")).stream().map(String::valueOf).toList();
     assertThat(args).startsWith("utl", "backup");
     CommandLine.ParseResult parsed =
-        new CommandLine(new UtlMain())
-            .parseArgs(args.subList(1, args.size()).toArray(String[]::new));
+        UtlMain.commandLine().parseArgs(args.subList(1, args.size()).toArray(String[]::new));
     assertThat(parsed.subcommand().matchedOptions()).hasSize(args.size() - 2);
   }
 }
