@@ -273,6 +273,7 @@ class RaftActorTest {
     bootstrap(ALONE);
     await().until(() -> world.status.commit() == 3);
 
+    raft.tell(new RaftCommand.Applied(2, List.of(), false));
     inbox.put(RaftInbox.Proposal.change(2, remove));
     raft.tell(new RaftCommand.Applied(3, List.of(new ApplyActor.ConfChanged(3, add)), false));
 
