@@ -11,8 +11,10 @@ import java.util.zip.CRC32C;
 
 /** Encodes a bucket of long keys: its entries in key order, then a CRC-32C. */
 final class LongKeyBucket {
-  /** A larger bucket splits, unless it holds a single key. */
-  static final int BYTES_MAX = 16 * 1024;
+  /**
+   * A larger bucket splits, unless it holds a single key. Each write of a key rewrites its bucket.
+   */
+  static final int BYTES_MAX = 4_000;
 
   private static final int ENTRY_OVERHEAD_BYTES = 16;
 
