@@ -20,13 +20,10 @@ final class FakeRaftGroup {
 
   /** Adds a member whose peer port and the next port are free. */
   ClusterMember add(long id) throws IOException {
+    // Only the fleet listens, at the next port.
+    int peerPort = FreePorts.find(1).get(0) - 1;
     ClusterMember member =
-        new ClusterMember(
-            id,
-            "m" + id,
-            List.of("http://127.0.0.1:" + FreePorts.find(1).get(0)),
-            List.of(),
-            false);
+        new ClusterMember(id, "m" + id, List.of("http://127.0.0.1:" + peerPort), List.of(), false);
     members.add(member);
     return member;
   }
