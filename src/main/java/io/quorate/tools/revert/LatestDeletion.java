@@ -1,5 +1,7 @@
 package io.quorate.tools.revert;
 
+import io.quorate.base.Bytes;
+import io.quorate.base.GoText;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
@@ -37,6 +39,7 @@ public record LatestDeletion(
     List<Deletion> candidates = List.of();
     Selection selection;
     long time;
+    Optional<Bytes> laterKey = Optional.empty();
     List<String> notes = new ArrayList<>();
     if (scope.keys().isSingle() && scope.namespace().isEmpty()) {
       DeletionStart start =
@@ -53,6 +56,7 @@ public record LatestDeletion(
       selection =
           isExact ? Selection.of(scope, cluster.at(deleted.revision()), present, true) : deleted;
       time = latest.unixSeconds();
+      laterKey = leasedKeyDeletedAfter(cluster.at(latest.id().last()), deleted, scope);
     }
     notes.add(
         0,
@@ -67,9 +71,13 @@ public record LatestDeletion(
     List<String> omissions =
         selection.omissions(PastReads.narrow(then.coverage(), scope::overlaps));
     omissions.forEach(it -> notes.add("There may be a later one, since " + it + "."));
+    laterKey.ifPresent(key ->
+        notes.add(
+            "There is a later one, of %s, which has a lease.".formatted(GoText.quote(key.utf8()))));
     // The deletions of an exact revert are the latest ones, so a second run would undo the first.
     boolean needsPreview =
         !omissions.isEmpty()
+            || laterKey.isPresent()
             || candidates.stream().anyMatch(Deletion::isScattered)
             || (isExact
                 && (scope.namespace().isEmpty() || uid(scope, then).equals(uid(scope, present))));
@@ -79,6 +87,16 @@ public record LatestDeletion(
         notes,
         candidates.size() > 1 ? candidates : List.of(),
         needsPreview);
+  }
+
+  /** The list of deletions omits such a key, although it may be the one that is meant. */
+  private static Optional<Bytes> leasedKeyDeletedAfter(
+      KeyState end, Selection deleted, Scope scope) {
+    return deleted.remainder().singles().stream()
+        .filter(Remainder.Single::isDeleted)
+        .map(Remainder.Single::key)
+        .filter(key -> scope.contains(key) && end.get(key).isPresent())
+        .findFirst();
   }
 
   private static Interval range(Scope scope) {

@@ -167,6 +167,18 @@ class RevertTest {
   }
 
   @Test
+  void doesNotTakeAnOlderDeletionForThatOfAKeyWithALease() {
+    long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("later/leased", "1").withLease(lease));
+    put("later/old=1");
+    client.delete("later/old");
+    client.delete("later/leased");
+
+    assertThat(refusal("revert later/ --prefix --yes")).contains("--yes needs --time or --rev");
+    assertThat(read("later/")).isEmpty();
+  }
+
+  @Test
   void keepsALivingLeaseAndOmitsKeysOfAnEndedOne() {
     long living = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
     long ended = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
