@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.mvcc.DiskView;
@@ -64,12 +65,24 @@ public final class HistoryReplay {
     leases.set(new ReplicatedLease(id, ttl, 0));
   }
 
-  /** Gives all leases their full time to live: they may have been renewed since the checkpoint. */
-  public void renewLeases() {
-    leases.all().stream()
-        .filter(lease -> lease.remainingTtl() != 0)
-        .toList()
-        .forEach(lease -> setLease(lease.id(), lease.ttl()));
+  /**
+   * Gives the leases their full time to live, since they may have been renewed after the
+   * checkpoint. Ends those without keys: no revision tells whether they were revoked.
+   */
+  public void restartLeases() {
+    for (ReplicatedLease lease : List.copyOf(leases.all())) {
+      if (!hasKeys(lease.id())) {
+        leases.remove(lease.id());
+      } else if (lease.remainingTtl() != 0) {
+        setLease(lease.id(), lease.ttl());
+      }
+    }
+  }
+
+  private boolean hasKeys(long lease) {
+    List<Bytes> first = new ArrayList<>(1);
+    AttachedKeys.forEach(store.view(), lease, key -> !first.add(key));
+    return !first.isEmpty();
   }
 
   /** See {@link RevisionTimes#stamp}. */

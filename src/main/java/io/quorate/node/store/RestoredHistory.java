@@ -100,9 +100,9 @@ public final class RestoredHistory implements AutoCloseable {
     replay.setTime(unixSeconds);
   }
 
-  /** Gives all leases their full time to live. */
-  public void renewLeases() {
-    replay.renewLeases();
+  /** See {@link HistoryReplay#restartLeases}. */
+  public void restartLeases() {
+    replay.restartLeases();
   }
 
   /** Compacts at {@code revision}, unless that is done. The member removes the rows later. */

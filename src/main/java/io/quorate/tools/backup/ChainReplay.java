@@ -80,7 +80,7 @@ final class ChainReplay {
     }
     if (auth.isPresent()) {
       history.set(auth.get());
-      history.renewLeases();
+      history.restartLeases();
       // With all revisions since the base, the store could exceed a quota that the cluster kept.
       history.compact(compacts ? compacted : KvStore.NEVER_COMPACTED);
     }

@@ -149,6 +149,17 @@ class BackupTest extends BackupFixture {
   }
 
   @Test
+  void doesNotReviveARevokedLease() throws Exception {
+    long lease = client.leases().grant(Duration.ofHours(1)).toCompletableFuture().join();
+    client.put(Put.of("held", "").withLease(lease)).toCompletableFuture().join();
+    backUp();
+    client.leases().revoke(lease).toCompletableFuture().join();
+    long revision = put("a", "1");
+    backUp();
+    assertThat(table(restore(revision), SystemTable.LEASE)).isEmpty();
+  }
+
+  @Test
   void restoresALeaseWhoseIdWasGrantedAgainAndNoLaterOne() throws Exception {
     long id = 77;
     client.leases().grant(id, Duration.ofMinutes(30)).toCompletableFuture().join();
