@@ -333,7 +333,8 @@ final class Migration implements AutoCloseable {
         }
         if (leases.count() > 0 && (isReportDue() || isFirst || isConfirmed)) {
           tell.accept(
-              "renewing %d leases in the copy, since the source %s: stop all its members, and press Enter"
+              ("renewing %d leases in the copy, since the source %s: stop all its members, and"
+                      + " press Enter")
                   .formatted(leases.count(), answers ? "still has them" : "may still have them"));
         }
         Thread.sleep(LAG_MAX);
