@@ -255,7 +255,7 @@ public final class StoreView {
     /** How many links pay for one step of the scan, and for the first bisection of a walk. */
     private static final int STEP_LINKS = 256;
 
-    private static final int STEP_ROWS = STEP_LINKS;
+    private static final int STEP_ROWS = STEP_LINKS / 4;
 
     /** How many links pay for one row at each point that a bisection probes. */
     private static final int LINKS_PER_PROBED_ROW = 64;
