@@ -116,11 +116,7 @@ final class LeaseService implements Lease, Renewal {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
     long id = request.getID() != 0 ? request.getID() : Lessor.randomId(shared.random());
-    if (id == MigrationLease.ID
-        && authenticator.isOn()
-        && !authenticator.access(context).isRoot()) {
-      throw EtcdError.PERMISSION_DENIED.exception();
-    }
+    checkReserved(id);
     AuthInfo client = authenticator.client(context);
     StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
     return heap.withRoomFor(1, () -> port.propose(client, command))
@@ -133,8 +129,17 @@ final class LeaseService implements Lease, Renewal {
                 .build());
   }
 
+  private void checkReserved(long id) {
+    if (id == MigrationLease.ID
+        && authenticator.isOn()
+        && !authenticator.access(context).isRoot()) {
+      throw EtcdError.PERMISSION_DENIED.exception();
+    }
+  }
+
   @Override
   public CompletionStage<LeaseRevokeResponse> leaseRevoke(LeaseRevokeRequest request) {
+    checkReserved(request.getID());
     return port.propose(
             authenticator.client(context), new StateMachineCommand.LeaseRevoke(request.getID()))
         .thenApply(revoked ->
@@ -162,6 +167,7 @@ final class LeaseService implements Lease, Renewal {
       AccessCheck access = authenticator.access(context);
       access.auth().checkLoggedIn(access.client());
       if (!access.isRoot()) {
+        checkReserved(id);
         return checkKeys(id, access::writeKey);
       }
     }

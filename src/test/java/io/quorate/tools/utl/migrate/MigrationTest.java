@@ -578,6 +578,8 @@ class MigrationTest {
       assertThatThrownBy(() -> result(tenant.leases().grant(MigrationLease.ID, HOUR)))
           .hasMessageEndingWith("permission denied");
       result(root.leases().grant(MigrationLease.ID, HOUR));
+      assertThatThrownBy(() -> result(tenant.leases().revoke(MigrationLease.ID)))
+          .hasMessageEndingWith("permission denied");
     }
   }
 
