@@ -122,14 +122,18 @@ public final class PointSearch {
         return RestorePoint.of(chain, chain.last());
       }
     }
-    return atTime(Instant.ofEpochSecond(second + 1));
+    return beforeSecond(Instant.ofEpochSecond(second + 1), Instant.ofEpochSecond(second));
   }
 
   /** The state before a whole second, or that of the backup which was made at {@code moment}. */
   public RestorePoint atTime(Instant moment) throws IOException {
-    if (!moment.equals(moment.truncatedTo(ChronoUnit.SECONDS))) {
-      return madeAt(moment);
-    }
+    return moment.equals(moment.truncatedTo(ChronoUnit.SECONDS))
+        ? beforeSecond(moment, moment)
+        : madeAt(moment);
+  }
+
+  /** The state before a whole second. An error names the time {@code given} by the user. */
+  private RestorePoint beforeSecond(Instant moment, Instant given) throws IOException {
     for (Chain chain : chains.reversed()) {
       if (!chain.base().time().isAfter(moment) && !chain.last().time().isBefore(moment)) {
         return at(chain, new MomentSearch(files, chain, moment).revision(), moment);
@@ -139,15 +143,15 @@ public final class PointSearch {
         chains.stream()
             .filter(one -> one.base().time().isAfter(moment))
             .findFirst()
-            .orElseThrow(() -> noTime(moment));
+            .orElseThrow(() -> noTime(given));
     Optional<Chain> previous = before(next);
     // The history of the base may not be the one that the cluster had then.
     if (previous.filter(one -> isLost(one) || one.gap().isPresent()).isPresent()) {
-      throw noTime(moment);
+      throw noTime(given);
     }
     long revision = revisionInBase(next, moment);
     if (revision < previous.map(Chain::revision).orElse(KvStore.FIRST_REVISION)) {
-      throw noTime(moment);
+      throw noTime(given);
     }
     return revision < next.base().revision()
         ? at(next, revision, moment)
