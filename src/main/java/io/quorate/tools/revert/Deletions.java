@@ -207,9 +207,11 @@ public final class Deletions {
     for (int i = 0; i < found.size() && candidates.size() < CANDIDATES_MAX; i++) {
       Deletion deletion = found.get(i);
       // Keys that had returned before a later deletion belong to that one.
+      boolean hadEnded = deletion.id().last() <= beforeNext.revision();
       if (i == 0
           || i > COMPARED_MAX
-          || !(isUndone(deletion, scope, log.present) || isUndone(deletion, scope, beforeNext))) {
+          || !(isUndone(deletion, scope, log.present)
+              || (hadEnded && isUndone(deletion, scope, beforeNext)))) {
         candidates.add(deletion);
       }
       beforeNext = log.cluster.at(deletion.first() - 1);
