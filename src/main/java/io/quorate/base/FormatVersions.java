@@ -68,6 +68,9 @@ public final class FormatVersions {
   /** An undo file with evictions. */
   public static final int UNDO_WITH_EVICTIONS = 2;
 
+  /** An undo file that also has the keys with a lease. */
+  public static final int UNDO_WITH_LEASES = 3;
+
   /** The status of a member that takes over from etcd, in its directory and between members. */
   public static final int TAKEOVER = 1;
 

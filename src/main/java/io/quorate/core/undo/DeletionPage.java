@@ -105,7 +105,7 @@ public record DeletionPage(List<Item> items, long next) {
             segment,
             keys,
             entry -> {
-              if (entry.wasDeleted() && entry.until() <= last) {
+              if (entry.isListedDeletion() && entry.until() <= last) {
                 SizedPair pair =
                     page.isVacant(-entry.until()) && withValue.test(entry.key())
                         ? entry.pair(true)

@@ -2,6 +2,7 @@ package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Encryption;
+import io.quorate.base.LockKeys;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.DiskView.RowHead;
 import io.quorate.core.mvcc.MvccKeyValue;
@@ -10,13 +11,15 @@ import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The versions that some compacted writes have retired, read before their rows are removed.
+ * The versions that some compacted writes have retired, read before their rows are removed. A
+ * version with a lease loses its value, which was meant to end with that lease.
  *
  * @param entries in {@link Retired#ORDER}
  * @param reencrypted the keys that were rewritten with another encryption, each with the last such
@@ -70,14 +73,18 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
         }
         if (retires && (isDeletedLater || isWanted.test(row))) {
           RowHead superseded = disk.superseded(row);
-          RevisionRow previous = superseded == null ? null : disk.at(superseded.row().revision());
-          if (previous == null) {
+          if (superseded == null) {
             break;
           }
-          if (previous.kv().lease() == 0 && previous.main() < row.main()) {
-            Retired entry = retired(previous.kv(), row.main(), row.isTombstone() || isDeletedLater);
-            entries.add(isReencrypted ? entry.erased() : entry);
-            bytes += row.key().size() + (long) entries.getLast().valueBytes();
+          RevisionRow previous = superseded.row();
+          boolean wasDeleted = row.isTombstone() || isDeletedLater;
+          if (previous.main() < row.main() && isKept(previous.kv(), row, wasDeleted)) {
+            Retired entry = Retired.withoutValue(previous.kv(), row.main(), wasDeleted);
+            if (previous.kv().lease() == 0 && !isReencrypted) {
+              entry = entry.with(Objects.requireNonNull(disk.at(previous.revision())).kv().value());
+            }
+            entries.add(entry);
+            bytes += row.key().size() + (long) entry.valueBytes();
           }
         }
         bytes += ROW_BYTES;
@@ -120,7 +127,13 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
     return keys;
   }
 
-  private static Retired retired(MvccKeyValue kv, long until, boolean wasDeleted) {
-    return new Retired(kv.withoutValue(), kv.value().size(), until, wasDeleted, kv::value);
+  /**
+   * Of the versions with one lease, the last suffices to show that the key had it. No revert
+   * touches a lock.
+   */
+  private static boolean isKept(MvccKeyValue kv, RevisionRow next, boolean wasDeleted) {
+    return kv.lease() == 0
+        || ((wasDeleted || kv.lease() != next.kv().lease())
+            && !LockKeys.isLockKey(kv.key(), kv.lease()));
   }
 }

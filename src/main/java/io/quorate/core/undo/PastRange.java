@@ -16,7 +16,7 @@ import java.util.Objects;
 /**
  * One page of the keys as they were at a revision, which may be compacted. A key that existed, but
  * whose value was not kept, has the size {@link Retired#LOST}. Keys that are gone since are missing
- * if they had a lease, or fall into a gap, an eviction or an excluded prefix. Everything else is
+ * if they were locks, or fall into a gap, an eviction or an excluded prefix. Everything else is
  * exact.
  *
  * @param part what a key must contain

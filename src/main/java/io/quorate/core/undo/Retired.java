@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /**
  * What a key held from the revision {@code kv.modRevision()} up to, but not at, {@code until}. That
- * stays true whatever else is lost. A lost entry has no value, since that was erased. One of 0.3.0
- * may stand for several versions.
+ * stays true whatever else is lost. A lost entry has no value, since that was erased or had a
+ * lease. It may stand for several versions.
  *
  * @param kv the pair without its value
  * @param valueBytes the size of the value, or {@link #LOST}
@@ -37,7 +37,20 @@ public record Retired(
 
   /** This version without its value. */
   public Retired erased() {
+    return withoutValue(kv, until, wasDeleted);
+  }
+
+  static Retired withoutValue(MvccKeyValue kv, long until, boolean wasDeleted) {
     return new Retired(kv, LOST, until, wasDeleted, () -> Bytes.EMPTY);
+  }
+
+  Retired with(Bytes held) {
+    return new Retired(kv, held.size(), until, wasDeleted, () -> held);
+  }
+
+  /** Whether it is listed as a deletion. Keys with a lease come and go all day. */
+  public boolean isListedDeletion() {
+    return wasDeleted && kv.lease() == 0;
   }
 
   /** Stands for the versions of {@code kv}'s key from {@code revision} on that were not kept. */
@@ -50,7 +63,8 @@ public record Retired(
   SizedPair pair(boolean withValue) {
     Bytes held = withValue && !isLost() ? value.get() : Bytes.EMPTY;
     return new SizedPair(
-        new MvccKeyValue(key(), kv.createRevision(), kv.modRevision(), kv.version(), held, 0),
+        new MvccKeyValue(
+            key(), kv.createRevision(), kv.modRevision(), kv.version(), held, kv.lease()),
         valueBytes);
   }
 }

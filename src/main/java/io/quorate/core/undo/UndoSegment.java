@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The versions that a span of writes has retired, except those with a lease. Immutable. */
+/** The versions that a span of writes has retired. Immutable. */
 public interface UndoSegment {
   /**
    * The writes from {@code from} up to, but without, {@code to}.
@@ -17,6 +17,7 @@ public interface UndoSegment {
    *     from}
    * @param excluded the prefixes that were left out
    * @param evicted the result of {@link Evictions}
+   * @param hasLeases false up to 0.6.0, which omitted the versions with a lease
    */
   record Span(
       Revision from,
@@ -24,7 +25,8 @@ public interface UndoSegment {
       Bytes times,
       List<Bytes> excluded,
       Map<Bytes, Evictions.Last> evicted,
-      Shrinkage shrinkage) {
+      Shrinkage shrinkage,
+      boolean hasLeases) {
     /** This span and the one that follows it. */
     public Span plus(Span next) {
       List<TimeMark> marks = new ArrayList<>(TimeMark.decode(times));
@@ -35,7 +37,8 @@ public interface UndoSegment {
               TimeMark.encode(marks),
               excluded,
               evicted,
-              shrinkage.plus(next.shrinkage))
+              shrinkage.plus(next.shrinkage),
+              hasLeases && next.hasLeases)
           .withEvicted(next.evicted);
     }
 
@@ -44,7 +47,7 @@ public interface UndoSegment {
       Evictions all = new Evictions();
       evicted.forEach(all::add);
       more.forEach(all::add);
-      return new Span(from, to, times, excluded, all.byPrefix(), shrinkage);
+      return new Span(from, to, times, excluded, all.byPrefix(), shrinkage, hasLeases);
     }
   }
 

@@ -102,6 +102,11 @@ public final class UndoView {
     return found.byPrefix();
   }
 
+  /** Whether the keys that had a lease at {@code revision} are known. */
+  public boolean hasLeasesAt(long revision) {
+    return after(revision).stream().allMatch(segment -> segment.span().hasLeases());
+  }
+
   /** Such a prefix reveals no name outside {@code keys}. */
   private static boolean overlaps(Bytes prefix, KeyRange keys) {
     return keys.contains(prefix) || keys.from().startsWith(prefix);

@@ -136,7 +136,7 @@ final class Archiver {
 
   private UndoSegment.Span span(Revision from, Revision to, Shrinkage shrinkage) {
     return new UndoSegment.Span(
-        from, to, times.take(from, to), settings.excluded(), Map.of(), shrinkage);
+        from, to, times.take(from, to), settings.excluded(), Map.of(), shrinkage, true);
   }
 
   /** Leaves a gap up to revision {@code last}. */

@@ -66,7 +66,7 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
     return new CopyPlan(from.main(), last, sizes.getSum(), new FairShares(sample, (double) limit));
   }
 
-  /** Keys with a lease are not kept anyway, so they take no share. */
+  /** The values of keys with a lease are not kept, so they take no share. */
   private static boolean isOptional(RevisionRow row, long first) {
     return !row.isTombstone() && row.storedPrevious().main() >= first && row.kv().lease() == 0;
   }

@@ -180,7 +180,7 @@ public final class UndoBudget {
             List.of(files.get(i)),
             entry -> {
               boolean isEvicted = !isKept.test(entry) && shares.evicts(entry.key(), entry.until());
-              if (isEvicted && entry.wasDeleted()) {
+              if (isEvicted && entry.isListedDeletion()) {
                 evictedDeletion = Math.max(evictedDeletion, entry.until());
               }
               return isEvicted;
@@ -243,6 +243,7 @@ public final class UndoBudget {
     return parts.size() <= MERGED_FILES_MAX
         && before.to().equals(added.span().from())
         && before.excluded().equals(added.span().excluded())
+        && before.hasLeases() == added.span().hasLeases()
         && Math.abs(added.written().last() - parts.get(0).written().first()) <= spanSecondsMax
         && parts.stream().mapToLong(UndoFile::fileBytes).sum() <= bytesMax;
   }

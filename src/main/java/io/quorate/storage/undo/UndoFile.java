@@ -38,6 +38,10 @@ public record UndoFile(
   static final String SUFFIX = ".undo";
   static final int TRAILER_BYTES = 16;
 
+  // The flags of an entry. The ID of the lease follows them.
+  static final int DELETED = 1;
+  static final int LEASED = 2;
+
   /** How much of a key the index has. */
   private static final int INDEX_KEY_BYTES_MAX = 256;
 
@@ -66,7 +70,7 @@ public record UndoFile(
       long offset = trailer(frames).longAt(Long.BYTES);
       ByteReader in = new ByteReader(frames.read(offset));
       int format = in.get();
-      if (format != FormatVersions.UNDO && format != FormatVersions.UNDO_WITH_EVICTIONS) {
+      if (format < FormatVersions.UNDO || format > FormatVersions.UNDO_WITH_LEASES) {
         throw new IllegalArgumentException("the format is unknown");
       }
       long cluster = in.getLong();
@@ -83,8 +87,9 @@ public record UndoFile(
       while (!in.isAtEnd()) {
         excluded.add(in.getBytes());
       }
-      Span span =
-          new Span(from, to, times, excluded, evicted, shrinkageAt(frames, frames.end(offset)));
+      Shrinkage shrinkage = shrinkageAt(frames, frames.end(offset));
+      boolean hasLeases = format == FormatVersions.UNDO_WITH_LEASES;
+      Span span = new Span(from, to, times, excluded, evicted, shrinkage, hasLeases);
       return new UndoFile(path, cluster, span, written, valueBytes, frames.size());
     }
   }
@@ -103,7 +108,9 @@ public record UndoFile(
   }
 
   static Bytes summary(long cluster, Span span, Written written, long valueBytes) {
-    ByteWriter out = new ByteWriter(64).put(FormatVersions.UNDO_WITH_EVICTIONS).putLong(cluster);
+    int format =
+        span.hasLeases() ? FormatVersions.UNDO_WITH_LEASES : FormatVersions.UNDO_WITH_EVICTIONS;
+    ByteWriter out = new ByteWriter(64).put(format).putLong(cluster);
     List.of(span.from(), span.to())
         .forEach(end -> out.putVarLong(end.main()).putVarLong(end.sub()));
     out.putVarLong(written.first()).putVarLong(written.last()).putVarLong(valueBytes);
@@ -177,10 +184,12 @@ public record UndoFile(
       key = other.isEmpty() ? key : other;
       long created = entries.getVarLong();
       long modified = created + entries.getVarLong();
-      MvccKeyValue kv =
-          new MvccKeyValue(key, created, modified, entries.getVarLong(), Bytes.EMPTY, 0);
+      long version = entries.getVarLong();
       long until = modified + entries.getVarLong();
-      boolean wasDeleted = entries.getBoolean();
+      int flags = entries.getFlags(DELETED | LEASED);
+      boolean wasDeleted = (flags & DELETED) != 0;
+      long lease = (flags & LEASED) == 0 ? 0 : entries.getLong();
+      MvccKeyValue kv = new MvccKeyValue(key, created, modified, version, Bytes.EMPTY, lease);
       int size = entries.getVarInt() + Retired.LOST;
       if (size <= 0) {
         return new Retired(kv, size, until, wasDeleted, () -> Bytes.EMPTY);

@@ -39,7 +39,12 @@ final class UndoFileWriter implements Closeable {
     lastKey = kv.key();
     entries.putVarLong(kv.createRevision()).putVarLong(kv.modRevision() - kv.createRevision());
     entries.putVarLong(kv.version()).putVarLong(entry.until() - kv.modRevision());
-    entries.put(entry.wasDeleted()).putVarLong((long) entry.valueBytes() - Retired.LOST);
+    entries.put(
+        (entry.wasDeleted() ? UndoFile.DELETED : 0) | (kv.lease() == 0 ? 0 : UndoFile.LEASED));
+    if (kv.lease() != 0) {
+      entries.putLong(kv.lease());
+    }
+    entries.putVarLong((long) entry.valueBytes() - Retired.LOST);
     if (entry.valueBytes() > 0) {
       entries.putVarLong(valuesOffset).putVarLong(values.size());
       values.putRaw(entry.value().get());

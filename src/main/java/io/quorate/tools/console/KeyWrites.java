@@ -2,6 +2,7 @@ package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.LockKeys;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.Compare;
 import io.quorate.proto.etcd.DeleteRangeRequest;
@@ -11,7 +12,6 @@ import io.quorate.proto.etcd.RequestOp;
 import io.quorate.proto.etcd.TxnRequest;
 import io.quorate.proto.etcd.TxnResponse;
 import io.quorate.tools.console.Failure.Code;
-import io.quorate.tools.revert.LockKeys;
 import java.util.Optional;
 
 /**

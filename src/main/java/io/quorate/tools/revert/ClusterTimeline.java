@@ -152,6 +152,7 @@ public final class ClusterTimeline implements Timeline {
     private final Set<ByteString> excluded = new LinkedHashSet<>();
     private final Set<Eviction> evictions = new LinkedHashSet<>();
     private boolean isCompacted;
+    private boolean lacksLeases;
 
     State(long revision) {
       this.revision = revision;
@@ -189,6 +190,7 @@ public final class ClusterTimeline implements Timeline {
           .setPart(ByteString.copyFromUtf8(part));
       return Retries.call(() -> inspector().past(request.build()))
           .flatMap(page -> {
+            lacksLeases |= !page.getReach().getHasLeases();
             gaps.addAll(page.getReach().getGapsList());
             excluded.addAll(page.getReach().getExcludedList());
             evictions.addAll(page.getReach().getEvictionsList());
@@ -207,7 +209,7 @@ public final class ClusterTimeline implements Timeline {
 
     @Override
     public boolean lacksLeases() {
-      return isCompacted;
+      return lacksLeases;
     }
   }
 }

@@ -38,7 +38,7 @@ final class KeysRevert implements Revert.Method {
     revert.hasFoundKeys |= plan.forEach(part.intervals(), steps.andThen(this::count));
     Set<String> warnings = revert.warnings;
     if (part.past().lacksLeases()) {
-      warnings.add("the undo history omits keys with a lease, so these count as absent then");
+      warnings.add("the undo history that 0.6.0 wrote omits keys with a lease");
     }
     if (revert.kinds.keySet().equals(Set.of("Namespace"))) {
       warnings.add(

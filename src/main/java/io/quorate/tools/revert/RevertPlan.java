@@ -1,5 +1,6 @@
 package io.quorate.tools.revert;
 
+import io.quorate.base.LockKeys;
 import io.quorate.client.Client;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
@@ -77,13 +78,13 @@ final class RevertPlan {
 
   /** Never deletes a key that may have existed. */
   private Step.Kind kindOfCreated(KeyValue now) {
-    if (!isExact || (now.lease() != 0 && past.lacksLeases())) {
+    if (!isExact) {
       return Step.Kind.CREATED;
     }
     if (LockKeys.isLockKey(now.key(), now.lease())) {
       return Step.Kind.LOCK;
     }
-    return past.mayLack(now.key()) ? Step.Kind.LOST : Step.Kind.DELETE;
+    return past.mayLack(now.key()) || past.lacksLeases() ? Step.Kind.LOST : Step.Kind.DELETE;
   }
 
   private Step.Kind kindOf(KeyValue then, boolean exists) {

@@ -1,6 +1,7 @@
 package io.quorate.simulator.check;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.LockKeys;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.SizedPair;
@@ -40,7 +41,8 @@ public final class UndoModel {
         throw new AssertionError(
             "undo has %s at revision %d, the model %s".formatted(pair, range.revision(), then));
       }
-      if (pair.valueBytes() == Retired.LOST) {
+      if (pair.valueBytes() == Retired.LOST
+          && (then.lease() == 0 || then.lease() != pair.kv().lease())) {
         expected.put(then.key(), then);
       }
     }
@@ -54,7 +56,8 @@ public final class UndoModel {
                     && (last.deletion() > 0
                         || listed.contains(key)
                         || versions.get(key).values().stream().anyMatch(kv -> kv.lease() != 0))));
-    if (hasAllKeys && expected.values().stream().anyMatch(kv -> kv.lease() == 0)) {
+    if (hasAllKeys
+        && expected.values().stream().anyMatch(kv -> !LockKeys.isLockKey(kv.key(), kv.lease()))) {
       throw new AssertionError(
           "undo lacks %s at revision %d".formatted(expected.values(), range.revision()));
     }

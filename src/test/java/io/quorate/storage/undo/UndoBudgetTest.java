@@ -102,7 +102,8 @@ class UndoBudgetTest {
             times,
             List.of(),
             Map.of(),
-            shrinkage),
+            shrinkage,
+            true),
         retired.stream().skip(copied).sorted(Retired.ORDER).toList(),
         1);
     shrinkage = Shrinkage.NONE;

@@ -36,7 +36,8 @@ class UndoDirectoryTest {
             Bytes.EMPTY,
             List.of(),
             Map.of(),
-            Shrinkage.NONE),
+            Shrinkage.NONE,
+            true),
         List.of(),
         0);
     return directory.files().get(0).path();

@@ -76,6 +76,7 @@ class UndoFileTest {
             "hot 8-9 7000");
     UndoView view = new UndoView(directory.files(), 9, List.of());
     assertThat(view.gapsAfter(0)).isEmpty();
+    assertThat(view.hasLeasesAt(1)).isFalse();
     assertThat(view.firstSeconds()).isPositive();
     assertThat(view.excludedAfter(1, KeyRange.prefix(Bytes.EMPTY)))
         .containsExactly(Bytes.utf8("x/"));

@@ -124,7 +124,33 @@ class IncompleteUndoTest {
   }
 
   @Test
-  void writesNothingIfACompactionHidesADeletionSinceThePreview() {
+  void knowsWhichKeysHadALeaseAfterTheirCompaction() {
+    long living = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    long ended = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
+    client.put(Put.of("g/again", "v").withLease(living));
+    client.put(Put.of("g/gone", "v").withLease(living));
+    client.put(Put.of("g/registered", "v").withLease(ended));
+    long then = client.put(Put.of("g/expired", "v").withLease(ended)).revision();
+    client.put(Put.of("g/gone", "w").withLease(ended));
+    Stages.get(client.async().leases().revoke(ended));
+    client.delete("g/again");
+    client.put("g/again", "w");
+    client.put(Put.of("g/registered", "w").withLease(living));
+    client.put(Put.of("g/new", "v").withLease(living));
+    compact();
+
+    CtlRun exact = run(1, "revert g/ --prefix --exact --yes --rev=" + then);
+    assertThat(exact.err()).contains("2 keys was not kept", ": g/again, g/gone");
+    assertThat(exact.out()).contains("lease ended    g/expired", "lease ended    g/registered");
+    assertThat(client.range(Range.prefix("g/")).kvs())
+        .extracting(kv -> kv.keyText())
+        .containsExactly("g/again", "g/registered");
+    assertThat(run(1, "revert g/ --prefix --yes --rev=" + then).err()).contains(": g/gone");
+    assertThat(run(0, "undo list g/ --all").out()).doesNotContain("g/gone");
+  }
+
+  @Test
+  void leavesAKeyWithALeaseAloneThatWasDeletedSinceThePreview() {
     long lease = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
     client.put("f/leased", "v");
     long then = client.put("f/lost", "v").revision();
@@ -134,7 +160,9 @@ class IncompleteUndoTest {
     client.delete("f/leased");
     compact();
 
-    assertThat(run(1, apply).err()).contains("had 1 keys to write, but now has 2");
-    assertThat(client.range(Range.prefix("f/")).kvs()).isEmpty();
+    run(0, apply);
+    assertThat(client.range(Range.prefix("f/")).kvs())
+        .extracting(kv -> kv.keyText())
+        .containsExactly("f/lost");
   }
 }

@@ -179,6 +179,18 @@ class RevertTest {
   }
 
   @Test
+  void choosesNeitherOfTwoInterleavedDeletions() {
+    put("mixed/b=1", "mixed/c=1");
+    client.delete("mixed/b");
+    put("mixed/b=2");
+    client.delete("mixed/b");
+    client.delete("mixed/c");
+
+    assertThat(refusal("revert mixed/ --prefix --yes")).contains("several deletions fit");
+    assertThat(read("mixed/")).isEmpty();
+  }
+
+  @Test
   void keepsALivingLeaseAndOmitsKeysOfAnEndedOne() {
     long living = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
     long ended = Stages.get(client.async().leases().grant(Duration.ofHours(1)));
@@ -395,7 +407,7 @@ class RevertTest {
     assertThat(ok("history h/1").out())
         .containsSubsequence("(deleted)", "second", "first")
         .doesNotContain("unknown");
-    assertThat(ok("ls h/ --deleted").out()).hasLineCount(4).doesNotContain("unknown");
+    assertThat(ok("ls h/ --deleted").out()).hasLineCount(5).doesNotContain("unknown");
     assertThat(ok("undo list h/s").out()).containsPattern(then + " +1 +h/sub/3");
     assertThat(ok("revert h/ --prefix").proposed()).contains("--deletion=" + (then + 1));
     assertThat(refusal("revert h/never")).contains("no deletion");

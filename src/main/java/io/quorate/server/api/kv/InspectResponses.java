@@ -184,6 +184,7 @@ final class InspectResponses {
 
   private static Coverage.Builder reach(UndoView undo, long revision) {
     Coverage.Builder reach = Coverage.newBuilder().setFirstRevision(undo.firstRevision());
+    reach.setHasLeases(undo.hasLeasesAt(revision));
     undo.gapsAfter(revision)
         .forEach(gap -> reach.addGaps(Gap.newBuilder().setFirst(gap.first()).setLast(gap.last())));
     return reach;

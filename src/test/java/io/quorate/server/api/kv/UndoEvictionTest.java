@@ -39,7 +39,8 @@ class UndoEvictionTest {
                 new Evictions.Last(5, 5),
                 Bytes.utf8("b/x"),
                 new Evictions.Last(7, 3)),
-            Shrinkage.NONE);
+            Shrinkage.NONE,
+            true);
     UndoView view = new UndoView(List.of(new Empty(span)), 9, List.of());
     return InspectResponses.reach(view, revision, KeyRange.prefix(Bytes.utf8(prefix)));
   }

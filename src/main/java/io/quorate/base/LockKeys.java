@@ -1,6 +1,4 @@
-package io.quorate.tools.revert;
-
-import io.quorate.base.Bytes;
+package io.quorate.base;
 
 /**
  * Recognizes the keys of locks and elections. Only their owners may create or delete them: a key
