@@ -20,9 +20,9 @@ public record LogTruncation(Path file, long offset) {
     return new LogTruncation(damage.file(), damage.offset());
   }
 
-  /** The cut that removes the log in {@code directory}, which is not empty. */
-  public static LogTruncation whole(Path directory) throws IOException {
-    return new LogTruncation(JournalDisk.REAL.list(directory, Segment.SUFFIX).get(0), 0);
+  /** The cut that removes the log in {@code directory}. */
+  public static LogTruncation whole(Path directory) {
+    return new LogTruncation(Segment.pathOf(directory, 0), 0);
   }
 
   /** Whether {@code path} of the same directory is gone after the cut. */

@@ -278,6 +278,18 @@ class OfflineToolsTest extends UtlFixture {
 
   @Test
   @Tag("tools")
+  void beginsANewLogIfNoSegmentIsLeft() throws Exception {
+    try (TestMember member = start("m1")) {
+      assertThat(get(member, "none")).isEmpty();
+    }
+    Files.delete(segment());
+    assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
+    assertThat(out.toString()).startsWith("start a new log after entry ");
+    prints("nothing is damaged\n", "repair", dir.toString());
+  }
+
+  @Test
+  @Tag("tools")
   void rebuildsADamagedStoreFromTheLog() throws Exception {
     try (TestMember member = start("default")) {
       put(member, "a");
