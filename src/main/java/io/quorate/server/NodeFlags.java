@@ -35,7 +35,7 @@ final class NodeFlags {
         new NodeSettings.Cluster(
             member.identity().clusterId(), member.members(), member.joins(), member.forcesNew()),
         self(config, member.identity()),
-        request.dataDir().journal(config.storage().walDir()),
+        request.dataDir().claimJournal(config.storage().walDir()),
         request.dataDir().store(),
         config.timing(),
         config.space(),

@@ -41,6 +41,7 @@ import org.slf4j.Logger;
  *   member/store/         the key-value store, in LMDB
  *   member/snap/, wal/    for scripts that were written for etcd; see {@link EtcdPaths}
  *   member/stamp          see {@link WalStamp}
+ *   member/log-stamp      the same for a link to the log
  *   member/restored       left by a restore, until the member creates its log
  *   member/twin           see {@link RestoredTwin}
  *   member/force-new      makes the next start continue the cluster alone
@@ -243,6 +244,11 @@ public final class DataDir implements AutoCloseable {
    */
   public Path journal(Optional<Path> walDir) throws IOException, DataDirException {
     return new LogLocation(member().resolve(JOURNAL)).open(walDir);
+  }
+
+  /** Like {@link #journal}, for a member that is about to write its log. */
+  public Path claimJournal(Optional<Path> walDir) throws IOException, DataDirException {
+    return new LogLocation(member().resolve(JOURNAL)).claim(walDir);
   }
 
   /**

@@ -66,7 +66,7 @@ final class EtcdPaths {
     this.db = member.resolve(SNAP).resolve("db");
     this.part = db.resolveSibling("db.part");
     this.placeholder = member.resolve(WAL).resolve(FIRST_SEGMENT);
-    this.stamp = new WalStamp(member, member.resolve(WAL));
+    this.stamp = new WalStamp(member.resolve(WalStamp.NAME), member.resolve(WAL));
   }
 
   /** The files with etcd's names, whoever has written them. */

@@ -1,5 +1,6 @@
 package io.quorate.node.datadir;
 
+import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.log.FieldLogger;
 import java.io.IOException;
@@ -12,19 +13,24 @@ import org.slf4j.Logger;
 /**
  * Where the log of a member is: in its data directory, or in the directory of {@code --wal-dir}, to
  * which the data directory then has a symbolic link. So a start without the flag finds the log too:
- * a member that started without its log would have forgotten its votes.
+ * a member that started without its log would have forgotten its votes. A copied or moved data
+ * directory keeps that link, so a {@link WalStamp} shows whether the log is still its own.
  */
 final class LogLocation {
   private static final Logger LOG = FieldLogger.of(LogLocation.class);
   private static final String JOURNAL = "journal";
 
+  private static final String STAMP = "log-stamp";
+
   private final Path inDataDir;
+  private final WalStamp stamp;
 
   /**
    * @param inDataDir the log, or the link to it, in the data directory
    */
   LogLocation(Path inDataDir) {
     this.inDataDir = inDataDir;
+    this.stamp = new WalStamp(inDataDir.resolveSibling(STAMP), inDataDir);
   }
 
   /**
@@ -44,8 +50,32 @@ final class LogLocation {
               + "; mount its volume, or point the link to where the log is now; if it is lost, "
               + DataDir.START_ANEW);
     }
+    if (Files.isSymbolicLink(inDataDir) && stamp.isContradicted()) {
+      throw new DataDirException(
+          ("%s links to %s, which another data directory has used since; point the link to the log"
+                  + " of this one; or, if both belong to one member, delete member/%s")
+              .formatted(inDataDir, target(), STAMP));
+    }
     DataDir.create(inDataDir);
     return inDataDir;
+  }
+
+  /** Opens the log for a member that is about to write it. Earlier copies can no longer use it. */
+  Path claim(Optional<Path> walDir) throws IOException, DataDirException {
+    Path log = open(walDir);
+    try {
+      if (Files.isSymbolicLink(log)) {
+        // The first renewal still accepts the previous stamp.
+        stamp.renew();
+        stamp.renew();
+      }
+    } catch (IOException e) {
+      // A member with a full disk still starts, to serve reads.
+      if (!DiskFullException.isCauseOf(e)) {
+        throw e;
+      }
+    }
+    return log;
   }
 
   private void link(Path target) throws IOException, DataDirException {

@@ -10,20 +10,20 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /**
- * Shows whether {@code member/wal} has been replaced without the rest of {@code member}. Both have
- * a file with the same stamp, which changes whenever the member starts or stops. The one in {@code
- * wal} is written first and repeats the previous stamp, so they also match after a crash in
- * between.
+ * Shows whether a directory of the log, {@code wal}, has been replaced without the rest of {@code
+ * member}. Both have a file with the same stamp, which changes whenever the member starts. The one
+ * in {@code wal} is written first and repeats the previous stamp, so they also match after a crash
+ * in between.
  */
 final class WalStamp {
-  private static final String NAME = "stamp";
+  static final String NAME = "stamp";
   private static final int BYTES_MAX = 256;
 
   private final Path inMember;
   private final Path inWal;
 
-  WalStamp(Path member, Path wal) {
-    this.inMember = member.resolve(NAME);
+  WalStamp(Path inMember, Path wal) {
+    this.inMember = inMember;
     this.inWal = wal.resolve(NAME);
   }
 
@@ -34,6 +34,11 @@ final class WalStamp {
 
   boolean matches() throws IOException {
     return read(inWal).contains(read(inMember));
+  }
+
+  /** Whether both stamps exist, and differ. */
+  boolean isContradicted() throws IOException {
+    return exists() && Files.exists(inWal) && !matches();
   }
 
   void renew() throws IOException {

@@ -348,7 +348,7 @@ class DataDirTest {
     initializeWithStore();
     Path member = dir.resolve("member");
     String before = Files.readString(member.resolve("stamp"));
-    WalStamp stamp = new WalStamp(member, member.resolve("wal"));
+    WalStamp stamp = new WalStamp(member.resolve("stamp"), member.resolve("wal"));
     stamp.renew();
     Files.writeString(member.resolve("stamp"), before);
     assertThat(stamp.matches()).isTrue();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +30,24 @@ class LogLocationTest {
     assertThat(dir.resolve("wal/journal/1.log")).exists();
     assertThat(open("").resolve("1.log")).exists();
     assertThat(open("wal").resolve("1.log")).exists();
+  }
+
+  @Test
+  void aCopyOfTheDataDirectoryRefusesTheLogOnceItsOriginalHasStarted() throws Exception {
+    location.claim(Optional.of(dir.resolve("wal")));
+    Path copied = Files.createDirectory(dir.resolve("copy"));
+    Files.copy(dir.resolve("member/journal"), copied.resolve("journal"), LinkOption.NOFOLLOW_LINKS);
+    Files.copy(dir.resolve("member/log-stamp"), copied.resolve("log-stamp"));
+    LogLocation copy = new LogLocation(copied.resolve("journal"));
+    assertThat(copy.open(Optional.empty())).isDirectory();
+
+    location.claim(Optional.empty());
+    assertThatThrownBy(() -> copy.open(Optional.empty()))
+        .hasMessageContaining("which another data directory has used since")
+        .hasMessageEndingWith("delete member/log-stamp");
+    Files.delete(copied.resolve("log-stamp"));
+    copy.claim(Optional.empty());
+    assertThatThrownBy(() -> open("")).hasMessageContaining("another data directory");
   }
 
   @Test
