@@ -73,6 +73,9 @@ class ExportCommandTest extends UtlFixture {
     Path file = dir.resolve("new.db");
     refused(128, "export requires exactly two arguments", "export", snapshot);
     refused(128, "import requires exactly one argument", "import");
+    refused(128, "--data-dir is required; .*", "import", "s.db");
+    Path target = Files.createFile(dir.resolve("any.db"));
+    refused(128, "--data-dir is required; .*", "backup", "restore", "--target", target);
     refused(1, snapshot + " already exists", "export", snapshot, snapshot);
     refused(1, "open .*/none: no such file or directory", "export", dir.resolve("none"), file);
     refused(1, "stat " + dir + "/member/identity: no such file or directory", "export", dir, file);

@@ -117,6 +117,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
    * @param same the flags that give other members the same source
    */
   private long create(StoreSource source, long used, String same) {
+    member.requireDataDir();
     ClockBump bump = new ClockBump(member.bump(), used, Clock.systemUTC());
     member.create(source, bump, "restoring", spec.commandLine().getErr());
     String flags = same + (member.bump().isEmpty() ? " --bump-revision " + bump.skipped() : "");

@@ -24,7 +24,10 @@ public final class NewMember {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "must not exist, or be empty; default NAME.quorate, as etcdutl also NAME.etcd")
+      description = {
+        "must not exist, or be empty; required, except by snapshot restore,",
+        "which defaults to NAME.quorate, or as etcdutl to NAME.etcd"
+      })
   private String dataDir = "";
 
   @Option(
@@ -105,6 +108,14 @@ public final class NewMember {
   /** The data directory, or by default the directory in which it is created. */
   public Path dataDir() {
     return Path.of(dataDir);
+  }
+
+  /** Refuses the default, beside which a member with another directory would start empty. */
+  public void requireDataDir() {
+    if (dataDir.isEmpty()) {
+      throw new CommandException(
+          Exit.BAD_ARGUMENTS, "--data-dir is required; give the one that the member starts with");
+    }
   }
 
   /** The value of {@code --wal-dir}. */

@@ -47,6 +47,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     Path path = Path.of(sources.get(0));
     refuseIfIncomplete(path.toAbsolutePath().normalize());
+    member.requireDataDir();
     PrintWriter err = spec.commandLine().getErr();
     if (Files.isDirectory(path)) {
       member.create(new EtcdDataDir(path, member.walDir()), "importing", err);
