@@ -53,7 +53,8 @@ final class LogLocation {
     if (Files.isSymbolicLink(inDataDir) && stamp.isContradicted()) {
       throw new DataDirException(
           ("%s links to %s, which another data directory has used since; point the link to the log"
-                  + " of this one; or, to accept the later writes of the same member, delete member/%s")
+                  + " of this one; or, to accept the later writes of the same member, delete"
+                  + " member/%s")
               .formatted(inDataDir, target(), STAMP));
     }
     DataDir.create(inDataDir);
