@@ -136,7 +136,6 @@ public final class Revert {
       lostKeys.add(Values.line(step.key()));
     }
     if (step.kind() == Step.Kind.CHANGED
-        && selection.isDeletion()
         && isRecreated(step.past().orElseThrow(), step.present().orElseThrow())) {
       recreated++;
     }

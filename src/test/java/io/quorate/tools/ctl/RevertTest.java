@@ -466,6 +466,19 @@ class RevertTest {
   }
 
   @Test
+  void failsIfAnotherKeyHasTakenThePlaceOfADeletedOne() {
+    long then = put("again/k=good");
+    delete("again/");
+    put("again/k=placeholder");
+
+    for (String keys : List.of("again/k", "again/k --rev=" + then, "again/ --prefix")) {
+      assertThat(refusal("revert " + keys + " --yes")).contains("created again (1)");
+    }
+    ok("revert again/k --exact --yes --rev=" + then);
+    assertThat(pairs("again/")).containsExactly("again/k=good");
+  }
+
+  @Test
   void failsForAPrefixThatHasNoKeyThenOrNow() {
     long then = put("p/app/1=v");
     delete("p/");

@@ -209,9 +209,10 @@ class NamespaceRevertTest {
     put("services/specs/other/web", "Service", "w", "", service);
     put("namespaces/shop", "Namespace", "again", "", FINALIZED);
     assertThat(String.join("\n", revertTo(then).preview(step -> {}).warnings()))
-        .hasLineCount(6)
+        .hasLineCount(7)
         .contains(
-            "created again",
+            "keys that were created again (1)",
+            "namespace shop was created again",
             "definition of shops.example.com",
             "garbage collector",
             "volume pv1 of claim data is gone",
