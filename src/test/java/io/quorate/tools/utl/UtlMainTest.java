@@ -62,8 +62,21 @@ class UtlMainTest extends UtlFixture {
     String data = "--data-dir=" + dir.resolve("data");
     assertThat(run("snapshot", "restore", damaged, data)).isEqualTo(1);
     assertThat(err.toString()).startsWith("Error: snapshot file integrity check failed");
+    String skip = "--skip-row-check";
+    assertThat(run("backup", "restore", "--target=" + damaged, data, skip)).isEqualTo(128);
+    assertThat(err.toString()).contains("--skip-row-check needs --bump-revision 0");
+    assertThat(
+            run(
+                "snapshot",
+                "restore",
+                damaged,
+                data,
+                skip,
+                "--bump-revision=9",
+                "--mark-compacted"))
+        .isEqualTo(128);
     assertThat(dir.resolve("data")).doesNotExist();
-    assertThat(run("snapshot", "restore", damaged, data, "--skip-row-check")).isZero();
+    assertThat(run("snapshot", "restore", damaged, data, skip)).isZero();
 
     Path file = Files.writeString(dir.resolve("saved.db"), "earlier");
     try (TestMember member = TestMember.start(dir, data)) {

@@ -78,6 +78,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
   }
 
   private void run() throws IOException {
+    rows.check(!member.bump().equals(Optional.of(0L)));
     Optional<Path> file = target.file();
     long restored = file.isPresent() ? restoreSnapshot(file.get()) : restoreBackup();
     spec.commandLine().getOut().println("restored revision " + restored);

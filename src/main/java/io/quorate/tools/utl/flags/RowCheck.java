@@ -24,6 +24,15 @@ public final class RowCheck {
     return skip;
   }
 
+  /** Refuses a salvage that bumps: the member would stop when its compaction reads the damage. */
+  public void check(boolean bumps) {
+    if (skip && bumps) {
+      throw new CommandException(
+          Exit.BAD_ARGUMENTS,
+          "--skip-row-check needs --bump-revision 0, because damaged rows cannot be compacted");
+    }
+  }
+
   /** The base of a backup in {@code path}, for a restore. */
   public SnapshotSource source(Path path, boolean skipHashCheck) {
     return new SnapshotSource(path, skipHashCheck, skip);

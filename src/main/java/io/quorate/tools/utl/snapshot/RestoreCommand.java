@@ -41,6 +41,7 @@ final class RestoreCommand implements Callable<Integer> {
       throw new CommandException(
           Exit.BAD_ARGUMENTS, "snapshot restore requires exactly one argument");
     }
+    rows.check(member.bump().orElse(0L) != 0);
     member.create(
         new AnySnapshot(Path.of(files.get(0)), member.skipsHashCheck(), rows.isSkipped()),
         "restoring",
