@@ -64,7 +64,9 @@ class ErasedSecretIT {
 
     run(0, "defrag --cluster");
     assertThat(run(0, "history /app/pin").out()).contains(UNRECOGNIZED);
+    assertThat(run(1, "undo purge /app/pi").err()).contains("no such key");
     run(0, "undo purge /app/pi --prefix");
+    run(0, "undo purge /app/pin");
 
     CtlRun revert = run(1, "revert /app/ --prefix --yes");
     assertThat(revert.err()).contains("erased as a secret: /app/password, /app/pin");

@@ -22,6 +22,7 @@ import io.quorate.tools.ctl.session.Connection;
 import io.quorate.tools.ctl.session.Session;
 import io.quorate.tools.ctl.text.UserInput;
 import io.quorate.tools.inspect.Inspector;
+import io.quorate.tools.revert.ClusterTimeline;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -89,15 +90,26 @@ final class PurgeCommand {
         failures.add(": " + e.getMessage());
       }
       if (left.isEmpty()) {
-        session
-            .err()
-            .line("Revisions since the last compaction remain; compact first to purge them, too.");
+        if (!arguments.isEmpty() && !isPrefix) {
+          requireKey(connection, UserInput.key(arguments.getFirst()));
+        }
+        session.err().line("Revisions since the last compaction remain in the store.");
+        session.err().line("Its free pages and the Raft log hold old values until \"defrag\".");
         return;
       }
     }
     throw new CommandException(
         Exit.ERROR,
         "not purged on " + String.join(", ", left.values()) + String.join("", failures));
+  }
+
+  /** Fails for a misspelled key, or a prefix, since the secret that was meant remains. */
+  private static void requireKey(Connection connection, Bytes key) {
+    var cluster = new ClusterTimeline(connection.client(), connection::withUndo);
+    if (connection.inspect(_ -> cluster.changes(key, 0).findAny()).isEmpty()) {
+      throw new CommandException(
+          Exit.ERROR, "the history has no such key; check its name, or add --prefix");
+    }
   }
 
   private static EraseRequest erasure(String typed, boolean isPrefix) {
