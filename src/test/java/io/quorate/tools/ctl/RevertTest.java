@@ -311,6 +311,19 @@ class RevertTest {
     assertThat(pairs("guess/")).containsExactly("guess/1=a", "guess/2=b", "guess/heartbeat=1");
   }
 
+  @Test
+  void writesTheLastBackupOnlyAfterAPreview(@TempDir Path backups) {
+    String revert = "revert stale/ --prefix --backup=" + backups;
+    put("stale/1=old");
+    utl("backup --endpoints=%s --target=%s".formatted(endpoint, backups));
+    put("stale/1=new");
+    delete("stale/");
+    assertThat(refusal(revert + " --yes")).contains("--yes needs --time or --rev here;");
+    assertThat(pairs("stale/")).isEmpty();
+    ok(ok(revert).proposed());
+    assertThat(pairs("stale/")).containsExactly("stale/1=old");
+  }
+
   private static String utl(String line) {
     return UtlRun.ok(line.split(" ", -1));
   }

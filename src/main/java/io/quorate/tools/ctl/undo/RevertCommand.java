@@ -221,6 +221,8 @@ public final class RevertCommand {
       String point =
           time.map(at -> "--time=" + TimeText.of(at.getEpochSecond()))
               .orElse("--rev=" + past.revision());
+      // The keys may have changed between the backup and the accident.
+      needsPreview = !flags.isGiven("time") && !flags.isGiven("rev");
       KeyState present = present(cluster);
       revert(
           cluster,
@@ -280,8 +282,9 @@ public final class RevertCommand {
       output.endWithoutWrites(command, preview.hasFoundKeys());
       throw new CommandException(
           Exit.ERROR,
-          "--yes needs --time or --rev here, or --deletion; check the preview, and run the"
-              + " command that it prints");
+          "--yes needs --time or --rev here%s; check the preview, and run the command that it"
+                  .formatted(flags.isGiven("backup") ? "" : ", or --deletion")
+              + " prints");
     }
     output.note("If this is interrupted, continue with:\n  " + command);
     Revert.Result result;

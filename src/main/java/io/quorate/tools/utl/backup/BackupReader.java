@@ -12,6 +12,7 @@ import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
 import io.quorate.tools.backup.ScratchFolder;
 import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.DeletionStart;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.Scope;
@@ -120,8 +121,11 @@ public final class BackupReader {
       throws IOException {
     PointSearch search = cluster.search(files, files.listing(), scratch);
     if (point.time().isEmpty() && point.revision() <= 0) {
-      notes.accept("Reading the last backup...");
-      return choose(new RestoredKeys(files, search.latest(), scratch), point::in);
+      RestorePoint latest = search.latest();
+      notes.accept(
+          "Reading the last backup, made at %s. It lacks later changes."
+              .formatted(TimeText.of(latest.later().time().getEpochSecond())));
+      return choose(new RestoredKeys(files, latest, scratch), point::in);
     }
     RestorePoint found =
         point.time().isPresent()
