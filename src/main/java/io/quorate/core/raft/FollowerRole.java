@@ -75,6 +75,9 @@ final class FollowerRole extends RaftRole {
   void heartbeat(Message.Heartbeat m) {
     core.follow(m.from());
     RaftLog log = core.log();
+    if (core.isJustResumed() && m.commit() > log.last()) {
+      return;
+    }
     // The leader never sends more than what this member acknowledged in this term.
     acknowledged = Math.max(acknowledged, m.commit());
     if (acknowledged > log.last()) {

@@ -61,6 +61,9 @@ public final class RaftCore {
   private boolean participating = true;
   private boolean repairing;
 
+  /** See {@link #isJustResumed}. */
+  private int resumedTicksLeft;
+
   /** See {@link #isolateUntilApplied}; 0 unless this member is isolated. */
   private long isolatedUntil;
 
@@ -156,6 +159,7 @@ public final class RaftCore {
   public void tick() {
     if (participating) {
       electionElapsed++;
+      resumedTicksLeft = Math.max(0, resumedTicksLeft - 1);
       history.tick();
       role.tick();
     }
@@ -268,10 +272,19 @@ public final class RaftCore {
    */
   public void resume(long knownTerm) {
     participating = true;
+    resumedTicksLeft = config.electionTicks();
     if (knownTerm > term) {
       enterTerm(knownTerm);
       vote = config.id();
     }
+  }
+
+  /**
+   * Whether messages may still arrive that the leader sent before {@link #readmitLearner}. Its
+   * response takes another connection, and can overtake them.
+   */
+  boolean isJustResumed() {
+    return resumedTicksLeft > 0;
   }
 
   /**

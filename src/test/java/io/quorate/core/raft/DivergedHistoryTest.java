@@ -152,4 +152,17 @@ class DivergedHistoryTest {
     assertThatThrownBy(() -> behind.step(new Message.Append(2, 1, 3, 4, 3, 4, List.of())))
         .isInstanceOf(DivergedLogException.class);
   }
+
+  @Test
+  void readmittedLearnerIgnoresOnlyHeartbeatsThatItsAnswerMayHaveOvertaken() {
+    RaftCore wiped = member(4, 1);
+    Message stale = new Message.Heartbeat(2, 1, 4, 7, 0);
+    wiped.suspend();
+    wiped.resume(4);
+    for (int tick = 0; tick < ELECTION_TICKS; tick++) {
+      wiped.step(stale);
+      wiped.tick();
+    }
+    assertThatThrownBy(() -> wiped.step(stale)).isInstanceOf(DivergedLogException.class);
+  }
 }
