@@ -83,11 +83,14 @@
     <libraries todir="${dist}/lib/console" path="/org/(mvnpm|webjars)/"/>
     <!-- Unpacked, so that no code is loaded from a writable volume, which may be mounted noexec. -->
     <unzip dest="${dist}/lib/native">
-      <fileset dir="${dist}/lib" includes="jffi-*-native.jar native-*.jar"/>
+      <fileset dir="${dist}/lib" includes="jffi-*-native.jar native-*.jar zstd-jni-*.jar"/>
       <patternset includes="jni/x86_64-Linux/*.so jni/aarch64-Linux/*.so **/*-linux-gnu.so"/>
+      <patternset includes="linux/amd64/*.so linux/aarch64/*.so"/>
       <firstmatchmapper>
         <globmapper from="jni/*" to="*"/>
         <globmapper from="org/lmdbjava/native/*-linux-gnu.so" to="*-Linux/liblmdb.so"/>
+        <globmapper from="linux/amd64/*" to="x86_64-Linux/libzstd-jni.so"/>
+        <globmapper from="linux/aarch64/*" to="aarch64-Linux/libzstd-jni.so"/>
       </firstmatchmapper>
     </unzip>
     <!-- Annotations, and parts of Guava, ASM and ScalaPB that nothing loads. Exclusions in the POM
@@ -142,6 +145,9 @@
     <unzip dest="${isolated}">
       <resources refid="isolated.jars"/>
       <patternset excludes="META-INF/* META-INF/versions/** META-INF/native-image/** module-info.class"/>
+      <!-- zstd for platforms without LMDB. -->
+      <patternset excludes="aix/** freebsd/** win/x86/** win/aarch64/** linux/arm/** linux/i386/**
+                            linux/loongarch64/** linux/mips64/** linux/ppc64*/** linux/riscv64/** linux/s390x/**"/>
     </unzip>
     <copy todir="${isolated}">
       <fileset dir="${classes}" excludes="META-INF/** io/quorate/tools/**" excludesfile="src/packages/test/shared.txt"/>

@@ -23,7 +23,9 @@ public enum ClusterFormat {
   /** Times in the log. */
   TIMES("0.2.0"),
   /** Large values in pieces. */
-  PIECES("0.6.0");
+  PIECES("0.6.0"),
+  /** Compressed values. */
+  COMPRESSION("0.7.0");
 
   /** The format of a new data directory, and the oldest that another member may have. */
   public static final ClusterFormat MINIMUM = PIECES;
@@ -56,6 +58,11 @@ public enum ClusterFormat {
   /** Whether a member that supports only this format can run beside this release. */
   public boolean isSupported() {
     return compareTo(MINIMUM) >= 0;
+  }
+
+  /** Whether the log and the stores may contain compressed values. */
+  public boolean allowsCompression() {
+    return compareTo(COMPRESSION) >= 0;
   }
 
   /**

@@ -35,6 +35,11 @@ public final class Digest {
   public void add(Bytes bytes) {
     crc.reset();
     crc.update(bytes.unsafeArray(), 0, bytes.size());
-    add(crc.getValue() << Integer.SIZE | bytes.size());
+    add((int) crc.getValue(), bytes.size());
+  }
+
+  /** The same as {@link #add(Bytes)} for bytes of which only these are known. */
+  public void add(int checksum, int size) {
+    add((long) checksum << Integer.SIZE | size);
   }
 }

@@ -26,6 +26,9 @@ public final class FormatVersions {
   /** Encloses the metadata of a store for as long as that has values in pieces. */
   public static final int STORE_WITH_PIECES = 6;
 
+  /** Like {@link #STORE_WITH_TIMES}, for a store that may have compressed values. */
+  public static final int STORE_WITH_COMPRESSION = 7;
+
   /** A command in the log. */
   public static final int COMMAND = 1;
 

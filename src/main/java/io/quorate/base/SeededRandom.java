@@ -36,4 +36,13 @@ public final class SeededRandom {
   public boolean chance(int perMille) {
     return nextInt(1000) < perMille;
   }
+
+  /** The next {@code size} bytes, which cannot be compressed. */
+  public byte[] nextBytes(int size) {
+    byte[] bytes = new byte[size];
+    for (int i = 0; i < size; i++) {
+      bytes[i] = (byte) nextLong();
+    }
+    return bytes;
+  }
 }

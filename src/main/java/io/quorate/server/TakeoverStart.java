@@ -114,6 +114,7 @@ final class TakeoverStart {
         bootstrap.expectsOthers(),
         urls -> bootstrap.pods().map(pods -> pods.ordinalOf(urls).isPresent()).orElse(true),
         config.space().quotaBytes(),
+        config.space().compressesValues(),
         () -> new NodeSettings.Peers(NodeFlags.endpoints(config), peerTls()),
         overrides);
   }

@@ -15,8 +15,10 @@ import org.junit.jupiter.api.Test;
 class ClusterFormatTest {
   @Test
   void releasedNumbersNeverChange() {
-    assertThat(Stream.of(INITIAL, USERS, REQUESTERS, TIMES, PIECES).map(ClusterFormat::number))
-        .containsExactly(1, 2, 3, 4, 5);
+    assertThat(
+            Stream.of(INITIAL, USERS, REQUESTERS, TIMES, PIECES, ClusterFormat.COMPRESSION)
+                .map(ClusterFormat::number))
+        .containsExactly(1, 2, 3, 4, 5, 6);
     assertThat(ClusterFormat.upTo(4).isSupported()).isFalse();
     assertThat(ClusterFormat.upTo(5).isSupported()).isTrue();
     assertThat(ClusterFormat.upTo(99)).isEqualTo(ClusterFormat.LATEST);

@@ -109,6 +109,6 @@ class AgedClusterTest extends SimulatedCluster {
     PastRange.Page stored = node.store().read(range::begin);
     PastRange.Page page =
         join(node.undo().read(node.store().compacted(), view -> range.complete(stored, view)));
-    return page.pairs().get(0).kv().value().utf8();
+    return page.pairs().get(0).kv().value().bytes().utf8();
   }
 }

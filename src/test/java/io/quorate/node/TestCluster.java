@@ -46,6 +46,7 @@ abstract class TestCluster {
 
   int electionTicks = 10;
   UndoSettings undo = UndoSettings.DEFAULT;
+  boolean compresses;
   boolean autoPromote;
   boolean strictReconfigCheck;
   boolean replaceLost;
@@ -76,7 +77,8 @@ abstract class TestCluster {
             any -> volumes.getOrDefault(id, ROOMY),
             AutoCompaction.Policy.OFF,
             NodeSettings.CompactionPace.DEFAULT,
-            undo),
+            undo,
+            compresses),
         peers,
         new NodeSettings.Elections(true, true, priorities.getOrDefault(id, 0L)),
         new NodeSettings.Membership(
@@ -195,7 +197,7 @@ abstract class TestCluster {
     return Objects.requireNonNull(node.store().tryRead(view -> RangeReader.execute(view, all)))
         .kvs()
         .stream()
-        .map(kv -> kv.key().utf8() + "=" + kv.value().utf8())
+        .map(kv -> kv.key().utf8() + "=" + kv.value().bytes().utf8())
         .toList();
   }
 

@@ -73,7 +73,7 @@ class UndoHistoryTest extends SimulatedCluster {
                         pair.kv().key().utf8()
                             + (pair.valueBytes() == Retired.LOST
                                 ? " lost"
-                                : "=" + pair.kv().value().utf8()));
+                                : "=" + pair.kv().value().bytes().utf8()));
                   }
                   view.gapsAfter(revision)
                       .forEach(gap -> lines.add("gap " + gap.first() + "-" + gap.last()));

@@ -390,6 +390,14 @@ class FlagEffectsTest {
   }
 
   @Test
+  void compressionCanBeTurnedOff() throws Exception {
+    assertThat(EmbeddedMember.config(List.of(), List.of(), dir).space().compressesValues())
+        .isTrue();
+    ServerConfig off = EmbeddedMember.config(List.of("--compress-values=false"), List.of(), dir);
+    assertThat(off.space().compressesValues()).isFalse();
+  }
+
+  @Test
   void deletedValueLeavesTheDiskAfterTheUndoRetention() throws Exception {
     assertDropsADeletedValue("--undo-retention=1s");
   }

@@ -168,7 +168,8 @@ class ReleasedDataTest {
     try (TestMember member = start();
         Client client = client(member)) {
       get(client.get("a"));
-      assertThat(identity()).isEqualTo(before.replace("format=1\n", "format=5\nreader=0.6.0\n"));
+      String raised = before.replace("format=1\n", "format=6\nreader=0.7.0\n");
+      await().untilAsserted(() -> assertThat(identity()).isEqualTo(raised));
     }
   }
 

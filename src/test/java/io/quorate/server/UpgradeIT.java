@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.client.Client;
 import io.quorate.testkit.ClusterLoad;
@@ -13,18 +14,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Replaces the program of three members one after the other, under the load of clients: two of them
- * from the last release to this version and back, and then all. Both have the same formats, so the
- * release can also take over again what this version has written.
+ * from the last release to this version and back, and then all. With {@code
+ * --compress-values=false}, the release can also take over again what this version has written.
  */
 @Tag("member")
 class UpgradeIT {
   private static final int MEMBERS = 3;
   private static final int OPERATIONS_BETWEEN = 100;
+  private static final String TEXT = "pod ".repeat(2_500);
 
   /** Members of two programs start in turn, which must not cost the others their leader. */
   private static final List<String> FLAGS =
@@ -32,8 +35,11 @@ class UpgradeIT {
 
   @TempDir Path folder;
 
-  @Test
-  void rollingUpgradeAndDowngradeLoseNothing() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void rollingUpgradeAndDowngradeLoseNothing(boolean compresses) throws Exception {
+    List<String> upgraded = new ArrayList<>(Servers.underTest());
+    upgraded.addAll(compresses ? List.of() : List.of("--compress-values=false"));
     List<String> released = Servers.released();
     assertThat(output(List.of(released.get(0), "--version")))
         .contains("Quorate Version")
@@ -43,19 +49,30 @@ class UpgradeIT {
     try {
       ServerProcess.startAll(servers);
       try (ClusterLoad load = new ClusterLoad(servers, Servers.intProperty("compat.seed", 1))) {
-        replace(servers, List.of(0, 1), Servers.underTest(), load);
+        replace(servers, List.of(0, 1), upgraded, load);
+        putText(servers.get(0));
         // The restart leaves an upgraded member as the leader.
         replace(servers, List.of(2, 0, 1), released, load);
-        replace(servers, List.of(0, 1, 2), Servers.underTest(), load);
+        replace(servers, List.of(0, 1, 2), upgraded, load);
         System.out.println("upgrade, downgrade and upgrade: " + load.finish());
       }
       addUser(servers);
+      if (compresses) {
+        Path identity = servers.get(0).dataDir().resolve("member/identity");
+        await().untilAsserted(() -> assertThat(identity).content().startsWith("format=6"));
+      }
+      putText(servers.get(0));
       servers.get(0).terminate();
-      servers.set(0, servers.get(0).withCommand(released));
+      if (compresses) {
+        assertThat(output(servers.get(0).withCommand(released).commandLine()))
+            .contains("Quorate 0.7.0 reads it");
+      }
+      servers.set(0, servers.get(0).withCommand(compresses ? upgraded : released));
       servers.get(0).start();
       for (ServerProcess server : servers) {
         try (Client client = Client.at(server.endpoint()).withoutMemberSync().open()) {
           assertThat(Stages.get(client.auth().users())).containsExactly("somebody");
+          assertThat(Stages.get(client.get("text")).orElseThrow().value().utf8()).isEqualTo(TEXT);
         }
       }
     } catch (RuntimeException | AssertionError e) {
@@ -75,6 +92,12 @@ class UpgradeIT {
       servers.get(i).start();
     }
     load.await(OPERATIONS_BETWEEN, "with " + program.get(0));
+  }
+
+  private static void putText(ServerProcess server) {
+    try (Client client = Client.at(server.endpoint()).withoutMemberSync().open()) {
+      Stages.get(client.put("text", TEXT));
+    }
   }
 
   private static void addUser(List<ServerProcess> servers) {

@@ -223,7 +223,8 @@ final class SimWaits {
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("huge"))
-            .setValue(ByteString.copyFrom(new byte[LinkLimits.MESSAGE_BYTES_MAX]))
+            .setValue(
+                ByteString.copyFrom(new SeededRandom(0).nextBytes(LinkLimits.MESSAGE_BYTES_MAX)))
             .build();
     cluster
         .leader()

@@ -1,6 +1,7 @@
 package io.quorate.testkit;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.SeededRandom;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RequestOp;
@@ -10,7 +11,7 @@ import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Many keys of one size under one prefix.
+ * Many keys of one size under one prefix, with a value that cannot be compressed.
  *
  * @param prefix ends with a slash
  * @param lease the lease of all keys, 0 for none
@@ -41,7 +42,7 @@ public record BulkData(String prefix, int keys, int paddingBytes, int valueBytes
   }
 
   public void write(EtcdClient client) {
-    ByteString value = ByteString.copyFrom(new byte[valueBytes]);
+    ByteString value = ByteString.copyFrom(new SeededRandom(0).nextBytes(valueBytes));
     int perTxn = Math.max(1, Math.min(TXN_OPS_MAX, TXN_BYTES_MAX / (key(0).size() + valueBytes)));
     Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
     for (int first = 0; first < keys; first += perTxn) {

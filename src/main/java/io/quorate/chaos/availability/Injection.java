@@ -1,6 +1,7 @@
 package io.quorate.chaos.availability;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.SeededRandom;
 import io.quorate.chaos.cluster.FaultyDisk;
 import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.cluster.Network;
@@ -33,7 +34,8 @@ final class Injection implements Closeable {
   private static final String THROTTLE =
       "while kill -0 $PPID && kill -STOP $0; do sleep 0.19; kill -CONT $0; sleep 0.01; done";
 
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[20_000]);
+  private static final ByteString VALUE =
+      ByteString.copyFrom(new SeededRandom(0).nextBytes(20_000));
 
   /** 8 MB: more than a store has free inside its file, and the size of an unread response. */
   private static final int BALLAST_KEYS = 400;

@@ -106,7 +106,10 @@ final class Vocabulary {
 
   private ByteString longValue() {
     boolean any = random.chance(200);
-    return run('v', any ? 1 + random.nextInt(VALUE_BYTES_MAX) : around(VALUE_LIMIT_BYTES, 2));
+    int size = any ? 1 + random.nextInt(VALUE_BYTES_MAX) : around(VALUE_LIMIT_BYTES, 2);
+    ByteString run = run('v', size);
+    // Half of the large values cannot be compressed.
+    return any && size % 2 == 1 ? ByteString.copyFrom(new SeededRandom(size).nextBytes(size)) : run;
   }
 
   private int around(int size, int distance) {

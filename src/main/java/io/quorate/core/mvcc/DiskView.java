@@ -52,7 +52,7 @@ public interface DiskView extends AutoCloseable {
    */
   default Bytes valueStart(Revision revision, int bytes) {
     RevisionRow row = at(revision);
-    return row == null ? Bytes.EMPTY : row.kv().value();
+    return row == null ? Bytes.EMPTY : row.kv().value().bytes();
   }
 
   /** The head of the row of {@code revision}; null if there is none. */

@@ -35,7 +35,7 @@ public record Fingerprint(long high, long low) {
             .toBytes()
             .unsafeArray());
     digest.update(pair.key().unsafeArray());
-    Bytes hash = Bytes.wrap(digest.digest(pair.value().unsafeArray()));
+    Bytes hash = Bytes.wrap(digest.digest(pair.value().bytes().unsafeArray()));
     return new Fingerprint(hash.longAt(0), hash.longAt(Long.BYTES));
   }
 

@@ -2,11 +2,17 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
+import io.quorate.core.mvcc.value.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** An operation on keys, alone or within a transaction. */
 public sealed interface KvOp {
+  /** This operation with the values of its puts {@linkplain Value#compressed compressed}. */
+  default KvOp compressed() {
+    return this;
+  }
+
   /** The order of a range's pairs. */
   enum SortOrder implements CodedEnum {
     NONE(0),
@@ -144,8 +150,24 @@ public sealed interface KvOp {
    * @param ignoreLease keep the present lease
    */
   record Put(
-      Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
-      implements KvOp {}
+      Bytes key, Value value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
+      implements KvOp {
+    /** A put of a plain value. */
+    public Put(
+        Bytes key,
+        Bytes value,
+        long lease,
+        boolean prevKv,
+        boolean ignoreValue,
+        boolean ignoreLease) {
+      this(key, Value.of(value), lease, prevKv, ignoreValue, ignoreLease);
+    }
+
+    @Override
+    public KvOp compressed() {
+      return new Put(key, value.compressed(), lease, prevKv, ignoreValue, ignoreLease);
+    }
+  }
 
   /**
    * Deletes keys.
@@ -168,6 +190,15 @@ public sealed interface KvOp {
       compares = List.copyOf(compares);
       success = List.copyOf(success);
       failure = List.copyOf(failure);
+    }
+
+    @Override
+    public KvOp compressed() {
+      return new Txn(compares, compressed(success), compressed(failure));
+    }
+
+    private static List<KvOp> compressed(List<KvOp> ops) {
+      return ops.stream().map(KvOp::compressed).toList();
     }
 
     /** Whether both lists hold nothing but ranges; a nested transaction counts as a write. */

@@ -25,7 +25,9 @@ public final class Memtable {
     byRevision.append(row);
     countedBytes += row.countedBytes();
     heapBytes +=
-        RevisionRow.HEAP_OVERHEAD_BYTES + Heap.sizeOf(row.key()) + Heap.sizeOf(row.kv().value());
+        RevisionRow.HEAP_OVERHEAD_BYTES
+            + Heap.sizeOf(row.key())
+            + Heap.sizeOf(row.kv().value().size());
   }
 
   void putTable(SystemTable table, Bytes key, @Nullable Bytes value) {

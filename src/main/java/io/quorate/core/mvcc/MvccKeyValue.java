@@ -3,6 +3,7 @@ package io.quorate.core.mvcc;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
+import io.quorate.core.mvcc.value.Value;
 import java.util.List;
 
 /**
@@ -17,9 +18,15 @@ import java.util.List;
  * @param lease the id of the attached lease, 0 for none
  */
 public record MvccKeyValue(
-    Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
+    Bytes key, long createRevision, long modRevision, long version, Value value, long lease) {
   /** The heap that a pair takes beyond its key and value, in bytes, rounded up. */
   private static final int HEAP_OVERHEAD_BYTES = 128;
+
+  /** A pair with a plain value. */
+  public MvccKeyValue(
+      Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
+    this(key, createRevision, modRevision, version, Value.of(value), lease);
+  }
 
   /** The tombstone of {@code key}, deleted at {@code modRevision}. */
   public static MvccKeyValue tombstone(Bytes key, long modRevision) {
@@ -33,20 +40,26 @@ public record MvccKeyValue(
 
   /** An estimate of the heap that this pair takes, in bytes. */
   public long heapBytes() {
-    return HEAP_OVERHEAD_BYTES + Heap.sizeOf(key) + Heap.sizeOf(value);
+    return HEAP_OVERHEAD_BYTES + Heap.sizeOf(key) + Heap.sizeOf(value.size());
   }
 
   /** This pair with an empty value. */
   public MvccKeyValue withoutValue() {
-    return value.isEmpty()
+    return with(Value.EMPTY);
+  }
+
+  /** This pair with another value, or another form of its value. */
+  @SuppressWarnings("ReferenceEquality") // Equal values may differ in their form.
+  public MvccKeyValue with(Value other) {
+    return other == value
         ? this
-        : new MvccKeyValue(key, createRevision, modRevision, version, Bytes.EMPTY, lease);
+        : new MvccKeyValue(key, createRevision, modRevision, version, other, lease);
   }
 
   /** Writes this as etcd does, as a message {@code mvccpb.KeyValue}. */
   public void writeTo(ByteWriter out) {
     writeHead(out);
-    putNumber(out.putRaw(value), 0x30, lease);
+    putNumber(out.putRaw(value.bytes()), 0x30, lease);
   }
 
   /** What {@link #writeTo} writes, without a copy of the value. */
@@ -56,7 +69,7 @@ public record MvccKeyValue(
     Bytes head = out.toBytes();
     out.clear();
     putNumber(out, 0x30, lease);
-    return List.of(head, value, out.toBytes());
+    return List.of(head, value.bytes(), out.toBytes());
   }
 
   private void writeHead(ByteWriter out) {

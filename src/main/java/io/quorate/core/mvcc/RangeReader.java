@@ -122,6 +122,7 @@ public final class RangeReader {
         rest = countsRest ? 1 + scan.countRest() : 0;
       }
       if (!range.isByKey()) {
+        kvs.replaceAll(kv -> TopRows.sortable(kv, range.sort()));
         kvs.sort(TopRows.order(range.sort()));
       }
       kvs.replaceAll(kv -> project(kv, range));

@@ -2,6 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Digest;
+import io.quorate.core.mvcc.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,12 @@ public record RevisionRow(MvccKeyValue kv, int sub, @Nullable Revision previous)
 
   /** This row without its value. */
   public RevisionRow withoutValue() {
-    return new RevisionRow(kv.withoutValue(), sub, previous);
+    return with(Value.EMPTY);
+  }
+
+  /** This row with another value, or another form of its value. */
+  public RevisionRow with(Value value) {
+    return new RevisionRow(kv.with(value), sub, previous);
   }
 
   /** {@link #previous} as all formats store it: 0.0 stands for none. */
@@ -75,12 +81,17 @@ public record RevisionRow(MvccKeyValue kv, int sub, @Nullable Revision previous)
     digest.add(storedPrevious().main());
     digest.add(storedPrevious().sub());
     digest.add(kv.key());
-    digest.add(kv.value());
+    kv.value().addTo(digest);
   }
 
   /** What this row counts against the quota, in bytes. */
   public long countedBytes() {
     return countedBytes(kv.key().size(), kv.value().size());
+  }
+
+  /** About what this row takes on disk or between members, in bytes. */
+  public long storedBytes() {
+    return countedBytes(kv.key().size(), kv.value().stored().size());
   }
 
   /** What a row with a key and a value of these sizes counts against the quota, in bytes. */

@@ -1,5 +1,6 @@
 package io.quorate.core.mvcc;
 
+import io.quorate.core.mvcc.value.Value;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.PriorityQueue;
  */
 final class TopRows {
   private final Comparator<RevisionRow> order;
+  private final KvOp.Sort sort;
   private final long limit;
   private final PairMeter meter;
   private final PriorityQueue<RevisionRow> worstFirst;
@@ -18,6 +20,7 @@ final class TopRows {
 
   TopRows(KvOp.Range range, PairMeter meter) {
     this.order = Comparator.comparing(RevisionRow::kv, order(range.sort()));
+    this.sort = range.sort();
     this.limit = range.limit() > 0 ? range.limit() : Long.MAX_VALUE;
     this.meter = meter;
     this.worstFirst = new PriorityQueue<>(order.reversed());
@@ -31,13 +34,19 @@ final class TopRows {
           case VERSION -> Comparator.comparingLong(MvccKeyValue::version);
           case CREATE -> Comparator.comparingLong(MvccKeyValue::createRevision);
           case MOD -> Comparator.comparingLong(MvccKeyValue::modRevision);
-          case VALUE -> Comparator.comparing(MvccKeyValue::value);
+          case VALUE -> Comparator.comparing(kv -> kv.value().bytes());
         };
     return (sort.order() == KvOp.SortOrder.DESCEND ? ascending.reversed() : ascending)
         .thenComparing(MvccKeyValue::key);
   }
 
-  void offer(RevisionRow row) {
+  /** {@code kv} in a form that {@code sort} can compare many times without decompressing it. */
+  static MvccKeyValue sortable(MvccKeyValue kv, KvOp.Sort sort) {
+    return sort.target() == KvOp.SortTarget.VALUE ? kv.with(Value.of(kv.value().bytes())) : kv;
+  }
+
+  void offer(RevisionRow stored) {
+    RevisionRow row = new RevisionRow(sortable(stored.kv(), sort), stored.sub(), stored.previous());
     if (worstFirst.size() == limit) {
       cut = true;
       if (order.compare(row, worstFirst.element()) > 0) {

@@ -150,7 +150,7 @@ public final class TxnPlan {
           case CREATE -> Long.compare(kv.createRevision(), compare.number());
           case MOD -> Long.compare(kv.modRevision(), compare.number());
           case LEASE -> Long.compare(kv.lease(), compare.number());
-          case VALUE -> kv.value().compareTo(valueOf(compare));
+          case VALUE -> kv.value().bytes().compareTo(valueOf(compare));
         };
     return switch (compare.relation()) {
       case EQUAL -> order == 0;

@@ -2,6 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -102,11 +103,16 @@ public final class WriteTxn {
 
   /**
    * Refuses a put whose lease does not exist, or that keeps the value or lease of a key that does
-   * not exist.
+   * not exist. It also refuses a value that was damaged after its compression: if that happened on
+   * the way to this member only, the digests of the members then differ.
    *
-   * @throws io.quorate.base.EtcdException {@code LEASE_NOT_FOUND} or {@code KEY_NOT_FOUND}
+   * @throws io.quorate.base.EtcdException {@code LEASE_NOT_FOUND}, {@code KEY_NOT_FOUND} or {@code
+   *     CORRUPT}
    */
   void check(KvOp.Put put) {
+    if (!put.value().isIntact()) {
+      throw EtcdError.CORRUPT.exception();
+    }
     if (put.lease() != 0 && !leases.exists(put.lease())) {
       throw EtcdError.LEASE_NOT_FOUND.exception();
     }
@@ -126,7 +132,7 @@ public final class WriteTxn {
   public @Nullable MvccKeyValue put(KvOp.Put put) {
     RevisionRow old = store.newest(put.key(), readsPrevious() || put.prevKv() || put.ignoreValue());
     MvccKeyValue before = old == null || old.isTombstone() ? null : old.kv();
-    Bytes value = put.ignoreValue() && before != null ? before.value() : put.value();
+    Value value = put.ignoreValue() && before != null ? before.value() : put.value();
     long oldLease = before == null ? 0 : before.lease();
     long lease = put.ignoreLease() ? oldLease : put.lease();
     long create = before == null ? next : before.createRevision();

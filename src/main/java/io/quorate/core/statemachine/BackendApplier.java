@@ -90,6 +90,6 @@ final class BackendApplier implements Applier {
     digest.add(kv.version());
     digest.add(kv.lease());
     digest.add(kv.key());
-    digest.add(kv.value());
+    kv.value().addTo(digest);
   }
 }

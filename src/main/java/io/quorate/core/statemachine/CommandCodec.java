@@ -9,6 +9,7 @@ import io.quorate.core.auth.AuthChange;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -27,6 +28,12 @@ public final class CommandCodec {
 
   /** The offset of the kind in a command without a client. */
   private static final int KIND_AT = 2 + Long.BYTES;
+
+  /** The room to reserve for a part of a command that has no value. */
+  private static final int SMALL_BYTES = 128;
+
+  /** The room to reserve for a put beyond its key and value. */
+  private static final int PUT_BYTES = 20;
 
   /** How deep transactions may nest; protobuf has the same limit for messages. */
   private static final int DEPTH_MAX = 100;
@@ -87,7 +94,8 @@ public final class CommandCodec {
     RANGE(0),
     PUT(1),
     DELETE_RANGE(2),
-    TXN(3);
+    TXN(3),
+    COMPRESSED_PUT(4);
 
     private final int code;
 
@@ -272,10 +280,24 @@ public final class CommandCodec {
   }
 
   private static int sizeHint(StateMachineCommand command) {
-    if (command instanceof StateMachineCommand.Write write && write.op() instanceof KvOp.Put put) {
-      return 40 + put.key().size() + put.value().size();
-    }
-    return 128;
+    return SMALL_BYTES
+        + (command instanceof StateMachineCommand.Write write ? sizeHint(write.op()) : 0);
+  }
+
+  private static int sizeHint(KvOp op) {
+    return switch (op) {
+      case KvOp.Put put -> PUT_BYTES + put.key().size() + put.value().stored().size();
+      case KvOp.Txn txn -> {
+        int bytes = SMALL_BYTES * txn.compares().size();
+        for (List<KvOp> branch : List.of(txn.success(), txn.failure())) {
+          for (KvOp each : branch) {
+            bytes += sizeHint(each);
+          }
+        }
+        yield bytes;
+      }
+      case KvOp.Range _, KvOp.DeleteRange _ -> SMALL_BYTES;
+    };
   }
 
   private static List<StateMachineCommand.LeaseCheckpoints.RemainingTtl> getRemaining(
@@ -292,10 +314,10 @@ public final class CommandCodec {
     switch (op) {
       case KvOp.Range range -> putRange(out.put(OpKind.RANGE.code()), range);
       case KvOp.Put put -> {
-        out.put(OpKind.PUT.code());
+        out.put((put.value().isCompressed() ? OpKind.COMPRESSED_PUT : OpKind.PUT).code());
         int flags =
             (put.prevKv() ? 1 : 0) | (put.ignoreValue() ? 2 : 0) | (put.ignoreLease() ? 4 : 0);
-        out.putBytes(put.key()).putBytes(put.value()).putVarLong(put.lease()).put(flags);
+        out.putBytes(put.key()).putBytes(put.value().stored()).putVarLong(put.lease()).put(flags);
       }
       case KvOp.DeleteRange delete -> {
         putKeys(out.put(OpKind.DELETE_RANGE.code()), delete.keys());
@@ -316,11 +338,12 @@ public final class CommandCodec {
     if (depth > DEPTH_MAX) {
       throw new IllegalArgumentException("transactions nested deeper than " + DEPTH_MAX);
     }
-    return switch (CodedEnum.ofCode(OpKind.values(), in.get())) {
+    OpKind kind = CodedEnum.ofCode(OpKind.values(), in.get());
+    return switch (kind) {
       case RANGE -> getRange(in);
-      case PUT -> {
+      case PUT, COMPRESSED_PUT -> {
         Bytes key = in.getBytes();
-        Bytes value = in.getBytes();
+        Value value = Value.ofStored(in.getBytes(), kind == OpKind.COMPRESSED_PUT);
         long lease = in.getVarLong();
         int flags = in.getFlags(1 | 2 | 4);
         yield new KvOp.Put(key, value, lease, (flags & 1) != 0, (flags & 2) != 0, (flags & 4) != 0);

@@ -31,10 +31,12 @@ public record StoreMeta(
    * Encodes this, with a format version.
    *
    * @param unfinished whether the store has rows above {@link #revision}
+   * @param compressed whether the store may have compressed values
    */
-  public Bytes encode(boolean unfinished) {
+  public Bytes encode(boolean unfinished, boolean compressed) {
     ByteWriter out = new ByteWriter(96);
-    out.put(FormatVersions.STORE_WITH_TIMES).putText(ClusterFormat.TIMES.release());
+    out.put(compressed ? FormatVersions.STORE_WITH_COMPRESSION : FormatVersions.STORE_WITH_TIMES);
+    out.putText((compressed ? ClusterFormat.COMPRESSION : ClusterFormat.TIMES).release());
     out.putLong(appliedIndex).putLong(appliedTerm).putLong(revision).putLong(compacted);
     out.putLong(digest);
     putIds(out, membership.voters());
@@ -47,9 +49,14 @@ public record StoreMeta(
 
   /** Whether {@code bytes}, a result of {@link #encode}, say that there are unfinished rows. */
   public static boolean isUnfinished(Bytes bytes) {
-    return bytes.at(0) == FormatVersions.STORE_WITH_TIMES
+    return bytes.at(0) >= FormatVersions.STORE_WITH_TIMES
         ? bytes.at(bytes.size() - 1) != 0
         : bytes.at(0) == FormatVersions.STORE_UNFINISHED;
+  }
+
+  /** Whether {@code bytes}, a result of {@link #encode}, say that values may be compressed. */
+  public static boolean allowsCompression(Bytes bytes) {
+    return bytes.at(0) == FormatVersions.STORE_WITH_COMPRESSION;
   }
 
   /** Decodes the result of {@link #encode}; {@link IllegalArgumentException} for anything else. */
@@ -58,9 +65,12 @@ public record StoreMeta(
     int version = in.get();
     // All later versions begin like this one.
     String reader = version >= FormatVersions.STORE_WITH_USERS ? in.getText() : "";
-    if (version < FormatVersions.STORE || version > FormatVersions.STORE_WITH_TIMES) {
+    if (version < FormatVersions.STORE
+        || version == FormatVersions.STORE_WITH_PIECES
+        || version > FormatVersions.STORE_WITH_COMPRESSION) {
       throw new IllegalArgumentException(
-          "store " + FormatVersions.refusal(version, FormatVersions.STORE_WITH_PIECES, reader));
+          "store "
+              + FormatVersions.refusal(version, FormatVersions.STORE_WITH_COMPRESSION, reader));
     }
     return new StoreMeta(
         in.getLong(),

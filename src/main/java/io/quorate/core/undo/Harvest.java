@@ -81,7 +81,9 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
           if (previous.main() < row.main() && isKept(previous.kv(), row, wasDeleted)) {
             Retired entry = Retired.withoutValue(previous.kv(), row.main(), wasDeleted);
             if (previous.kv().lease() == 0 && !isReencrypted) {
-              entry = entry.with(Objects.requireNonNull(disk.at(previous.revision())).kv().value());
+              entry =
+                  entry.with(
+                      Objects.requireNonNull(disk.at(previous.revision())).kv().value().bytes());
             }
             entries.add(entry);
             bytes += row.key().size() + (long) entry.valueBytes();

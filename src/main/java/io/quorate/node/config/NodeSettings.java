@@ -186,19 +186,21 @@ public record NodeSettings(
    * @param volumes tells the free space of a directory: {@link Volume#of}, except in tests
    * @param compaction the policy of automatic compaction
    * @param pace how fast rows are removed after a compaction
+   * @param compressesValues whether this member compresses values, and lets its cluster begin to
    */
   public record Space(
       long quotaBytes,
       Function<Path, Volume> volumes,
       AutoCompaction.Policy compaction,
       CompactionPace pace,
-      UndoSettings undo) {
+      UndoSettings undo,
+      boolean compressesValues) {
     private static final long QUOTA_DEFAULT_BYTES = 2L << 30;
 
     /** Space with the default pace. */
     public Space(
         long quotaBytes, Function<Path, Volume> volumes, AutoCompaction.Policy compaction) {
-      this(quotaBytes, volumes, compaction, CompactionPace.DEFAULT, UndoSettings.DEFAULT);
+      this(quotaBytes, volumes, compaction, CompactionPace.DEFAULT, UndoSettings.DEFAULT, true);
     }
 
     public static Space of(FlagValues values, AutoCompaction.Policy compaction) {
@@ -208,7 +210,8 @@ public record NodeSettings(
           Volume::of,
           compaction,
           CompactionPace.of(values),
-          UndoSettings.of(values));
+          UndoSettings.of(values),
+          values.isTrue(Flag.COMPRESS_VALUES));
     }
   }
 

@@ -72,9 +72,10 @@ final class BackendImport {
    * @param progress gets a number that grows to about the size of the data in {@code file}
    * @throws BoltException if the file is damaged, of a newer version, or written meanwhile
    */
-  static void write(BoltFile file, Path dir, LongConsumer progress) throws IOException {
+  static void write(BoltFile file, Path dir, boolean compresses, LongConsumer progress)
+      throws IOException {
     try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
-      new BackendImport(file, builder, progress).run();
+      new BackendImport(file, builder, progress).run(compresses);
     }
     Rebuild.markSearched(dir);
   }
@@ -96,11 +97,11 @@ final class BackendImport {
     }
   }
 
-  private void run() throws IOException {
+  private void run(boolean compresses) throws IOException {
     Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
     long compacted = compactedIn(meta);
-    store.addAll(sink -> readRevisions(file, sink, read -> {}), this::reached);
+    store.addAll(sink -> readRevisions(file, sink, read -> {}), compresses, this::reached);
     long revision = revisionIn(file, compacted);
     copyTimes();
     copyLeases();

@@ -149,14 +149,14 @@ public record EtcdDataDir(Path path, Optional<Path> walDir) implements StoreSour
       try (SnapshotFile whole = SnapshotFile.open(db)) {
         digest = whole.digest(false, read -> progress.copied(read, 2 * bytes));
       }
-      build(dir, read -> progress.copied(bytes + read, 2 * bytes));
+      build(dir, /* compresses= */ true, read -> progress.copied(bytes + read, 2 * bytes));
       return new ByteWriter(64).putRaw(digest).putLong(last().index()).toBytes();
     }
 
     /** Writes the store with all entries of the log to {@code dir}. */
-    void build(Path dir, LongConsumer progress) throws IOException {
+    void build(Path dir, boolean compresses, LongConsumer progress) throws IOException {
       try {
-        BackendImport.write(store, dir, progress);
+        BackendImport.write(store, dir, compresses, progress);
         try (StoppedStore target = StoppedStore.open(dir)) {
           boolean hasSameRules =
               BackendImport.clusterVersionIn(store).equals(ClusterVersion.SUPPORTED.withPatch());

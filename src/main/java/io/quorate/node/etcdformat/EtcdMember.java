@@ -185,8 +185,8 @@ public final class EtcdMember implements AutoCloseable {
    *
    * @param progress gets the number of bytes copied so far
    */
-  public void writeTo(Path dir, LongConsumer progress) throws IOException {
-    files.build(dir, progress);
+  public void writeTo(Path dir, boolean compresses, LongConsumer progress) throws IOException {
+    files.build(dir, compresses, progress);
   }
 
   /**

@@ -87,7 +87,8 @@ public final class NodeCluster implements RaftTransport, MemberChanges.Cluster {
     this.state = state;
     this.threads = threads;
     this.requests = requests;
-    this.capabilities = new PeerCapabilities(state, this, threads, format);
+    this.capabilities =
+        new PeerCapabilities(state, this, threads, format, settings.space().compressesValues());
     this.changes =
         new MemberChanges(
             settings.membership(), state, threads.clock(), this, promotions, Requester.MEMBER);

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.ClusterFormat;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.threads.MemberThreads;
@@ -56,6 +57,7 @@ public final class PeerCapabilities {
   private static final Duration CLOCK_DELAY_MAX = Duration.ofMillis(500);
 
   /**
+   * @param format the latest format that the member agrees to
    * @param clockOffset the member's clock minus this one's monotonic clock, in milliseconds
    * @param medianOffset the same for the median that the member knows
    */
@@ -71,16 +73,20 @@ public final class PeerCapabilities {
   private final MemberThreads threads;
   private final ConcurrentHashMap<Long, Report> answers = new ConcurrentHashMap<>();
   private final UnaryOperator<ClusterFormat> store;
+  private final ClusterFormat agreed;
   private volatile ClusterFormat format = ClusterFormat.MINIMUM;
 
   /**
    * @param store raises the stored format to at least the given one, and returns it; blocks
+   * @param compresses whether this member agrees to the format with compressed values
    */
   PeerCapabilities(
       MemberState state,
       NodeCluster cluster,
       MemberThreads threads,
-      UnaryOperator<ClusterFormat> store) {
+      UnaryOperator<ClusterFormat> store,
+      boolean compresses) {
+    this.agreed = compresses ? ClusterFormat.LATEST : ClusterFormat.PIECES;
     this.store = store;
     this.threads = threads;
     this.state = state;
@@ -94,6 +100,7 @@ public final class PeerCapabilities {
         .putVarLong(Heap.MAX_BYTES)
         .putVarLong(threads.clock().unixMillis())
         .putVarLong(medianMillis())
+        .putVarLong(agreed.number())
         .toBytes();
   }
 
@@ -104,7 +111,19 @@ public final class PeerCapabilities {
 
   /** Reads the stored format, which is then at least the minimum. Blocks. */
   public void recoverFormat() {
-    format = store.apply(format);
+    raise(format);
+  }
+
+  private void raise(ClusterFormat to) {
+    format = store.apply(to);
+    if (format.allowsCompression() && agreed.allowsCompression()) {
+      threads
+          .readerPool()
+          .execute(() -> {
+            Value.warmUp();
+            state.beginCompression();
+          });
+    }
   }
 
   /**
@@ -187,15 +206,16 @@ public final class PeerCapabilities {
     others.forEach(this::ask);
     ClusterFormat reached =
         format.raisedBy(state.members().stream().map(member -> supportedBy(member.id())).toList());
-    if (reached != format) {
-      threads.readerPool().execute(() -> format = store.apply(reached));
+    // Until it has caught up, this member may not know all members.
+    if (reached != format && state.hasCaughtUp()) {
+      threads.readerPool().execute(() -> raise(reached));
     }
   }
 
   /** Empty without an answer on the present connection: the member may have been rolled back. */
   private Optional<ClusterFormat> supportedBy(long member) {
     if (member == state.memberId()) {
-      return Optional.of(ClusterFormat.LATEST);
+      return Optional.of(agreed);
     }
     long now = threads.clock().nanoTime();
     return Optional.ofNullable(answers.get(member))
@@ -220,23 +240,27 @@ public final class PeerCapabilities {
   private Report read(long member, ByteReader in, long askedNanos) {
     ClusterFormat supported = ClusterFormat.upTo(in.getVarInt());
     OptionalLong none = OptionalLong.empty();
-    if (!supported.isSupported()) {
+    if (supported.compareTo(format) < 0) {
       LOG.atError()
           .addKeyValue("remote-peer-id", Long.toHexString(member))
-          .addKeyValue("oldest-supported-release", ClusterFormat.MINIMUM.release())
+          .addKeyValue("oldest-supported-release", format.release())
           .log("peer runs a release that is too old; upgrade it");
+    }
+    if (!supported.isSupported()) {
       return new Report(supported, Heap.MAX_BYTES, none, none, askedNanos);
     }
     long heap = in.getVarLong();
+    long clock = in.getVarLong();
+    long theirs = in.getVarLong();
+    ClusterFormat theirFormat =
+        supported.allowsCompression() ? ClusterFormat.upTo(in.getVarInt()) : supported;
     if (threads.clock().nanoTime() - askedNanos > CLOCK_DELAY_MAX.toNanos()) {
-      Report old = answers.getOrDefault(member, new Report(supported, heap, none, none, 0));
-      return new Report(supported, heap, old.clockOffset(), old.medianOffset(), askedNanos);
+      Report old = answers.getOrDefault(member, new Report(theirFormat, heap, none, none, 0));
+      return new Report(theirFormat, heap, old.clockOffset(), old.medianOffset(), askedNanos);
     }
     long asked = TimeUnit.NANOSECONDS.toMillis(askedNanos);
-    OptionalLong offset = OptionalLong.of(in.getVarLong() - asked);
-    long theirs = in.getVarLong();
     OptionalLong median = theirs == RevisionTimes.UNKNOWN ? none : OptionalLong.of(theirs - asked);
-    return new Report(supported, heap, offset, median, askedNanos);
+    return new Report(theirFormat, heap, OptionalLong.of(clock - asked), median, askedNanos);
   }
 
   private boolean isCurrent(Report known, long member, long nowNanos) {

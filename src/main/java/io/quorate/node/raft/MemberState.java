@@ -29,6 +29,7 @@ public final class MemberState {
   private volatile StateSummary summary;
   private volatile RaftStatus status = RaftStatus.NONE;
   private volatile boolean learner;
+  private volatile boolean compressesValues;
   private volatile boolean caughtUp;
   private volatile boolean catchUpOverdue;
   private volatile AuthState auth = AuthState.INITIAL;
@@ -64,6 +65,16 @@ public final class MemberState {
   /** The id of the cluster. */
   public long clusterId() {
     return clusterId;
+  }
+
+  /** Whether the values that this member proposes are compressed. */
+  public boolean compressesValues() {
+    return compressesValues;
+  }
+
+  /** Begins to compress values, which all members can read. */
+  public void beginCompression() {
+    compressesValues = true;
   }
 
   /** The id of this member. */

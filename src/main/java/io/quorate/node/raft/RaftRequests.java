@@ -101,8 +101,12 @@ public final class RaftRequests {
       HeapHolder holder,
       Completion<CommandResponse> completion) {
     long id = inFlight.proposals().newId();
+    StateMachineCommand logged =
+        command instanceof StateMachineCommand.Write write && state.compressesValues()
+            ? new StateMachineCommand.Write(write.op().compressed())
+            : command;
     propose(
-        RaftInbox.Proposal.command(id, CommandCodec.encode(id, client, command)),
+        RaftInbox.Proposal.command(id, CommandCodec.encode(id, client, logged)),
         meter,
         holder,
         completion);

@@ -9,6 +9,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.core.raft.Message;
 import io.quorate.net.peer.MessageCodec;
 import io.quorate.storage.lmdb.StoreImport;
@@ -32,6 +33,10 @@ final class SnapshotCodec {
   private static final int ROWS = 2;
   private static final int END = 3;
   private static final int KEPT = 4;
+
+  /** Like {@link #ROWS}, but each row ends with a byte that marks a compressed value. */
+  private static final int MIXED_ROWS = 5;
+
   private static final int CRC_BYTES = Integer.BYTES;
 
   private SnapshotCodec() {}
@@ -95,14 +100,19 @@ final class SnapshotCodec {
 
   /** A chunk with key rows. */
   static Bytes rows(List<RevisionRow> rows) {
-    long bytes = rows.stream().mapToLong(RevisionRow::countedBytes).sum();
-    ByteWriter out = new ByteWriter(Math.toIntExact(bytes)).put(ROWS).putVarLong(rows.size());
+    long bytes = rows.stream().mapToLong(RevisionRow::storedBytes).sum();
+    boolean isMixed = rows.stream().anyMatch(row -> row.kv().value().isCompressed());
+    ByteWriter out = new ByteWriter(Math.toIntExact(bytes));
+    out.put(isMixed ? MIXED_ROWS : ROWS).putVarLong(rows.size());
     for (RevisionRow row : rows) {
       MvccKeyValue kv = row.kv();
       out.putVarLong(kv.modRevision()).putVarLong(row.sub());
       out.putVarLong(kv.createRevision()).putVarLong(kv.version()).putLong(kv.lease());
       out.putVarLong(row.storedPrevious().main()).putVarLong(row.storedPrevious().sub());
-      out.putBytes(kv.key()).putBytes(kv.value());
+      out.putBytes(kv.key()).putBytes(kv.value().stored());
+      if (isMixed) {
+        out.put(kv.value().isCompressed());
+      }
     }
     return sealed(out);
   }
@@ -155,9 +165,9 @@ final class SnapshotCodec {
     int kind = in.get();
     switch (kind) {
       case TABLE -> into.add(CodedEnum.ofCode(SystemTable.values(), in.get()), entries(in));
-      case ROWS -> {
+      case ROWS, MIXED_ROWS -> {
         for (long left = in.getVarLong(); left > 0; left--) {
-          into.add(row(in));
+          into.add(row(in, kind == MIXED_ROWS));
         }
       }
       case KEPT -> {
@@ -199,7 +209,7 @@ final class SnapshotCodec {
     return entries;
   }
 
-  private static RevisionRow row(ByteReader in) {
+  private static RevisionRow row(ByteReader in, boolean isMixed) {
     long main = in.getVarLong();
     int sub = in.getVarInt();
     long create = in.getVarLong();
@@ -208,7 +218,7 @@ final class SnapshotCodec {
     long prevMain = in.getVarLong();
     int prevSub = in.getVarInt();
     Bytes key = in.getBytes();
-    Bytes value = in.getBytes();
+    Value value = Value.ofStored(in.getBytes(), isMixed && in.getBoolean());
     return new RevisionRow(
         new MvccKeyValue(key, create, main, version, value, lease),
         sub,

@@ -59,9 +59,9 @@ final class PreparedStore {
     }
   }
 
-  void convert(long term, LongConsumer progress) throws IOException {
+  void convert(long term, boolean compresses, LongConsumer progress) throws IOException {
     begin();
-    etcd.writeTo(dir.store(), progress);
+    etcd.writeTo(dir.store(), compresses, progress);
     long incarnation = Incarnation.draw(new SecureRandom());
     RestoredStore.continueCluster(dir.store(), etcd.state().members(), term, incarnation);
     complete(describe(incarnation, etcd.state().last()));

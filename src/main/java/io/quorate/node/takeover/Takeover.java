@@ -60,6 +60,7 @@ public final class Takeover {
       boolean expectsOthers,
       Predicate<List<String>> isOwnPod,
       long quotaBytes,
+      boolean compressesValues,
       PeerSettings peers,
       Config overrides) {}
 
@@ -157,7 +158,9 @@ public final class Takeover {
       case NextStep.Refuse refuse -> throw new IOException(refuse.reason());
       case NextStep.Convert convert ->
           store.convert(
-              convert.term(), bytes -> progress("converting etcd's data", bytes, etcdBytes));
+              convert.term(),
+              settings.compressesValues(),
+              bytes -> progress("converting etcd's data", bytes, etcdBytes));
       case NextStep.Copy copy ->
           store.copy(
               copy.store(),

@@ -45,7 +45,7 @@ public final class SegmentedLog implements Closeable {
   private static final int MEAN_RECORDS = 64;
 
   /** A growing segment ends when that mean has fallen to this part of a large record. */
-  private static final int SMALL_RECORD_DIVISOR = 4;
+  private static final int SMALL_RECORD_DIVISOR = 2;
 
   private final JournalSettings settings;
   private final JournalDisk disk;

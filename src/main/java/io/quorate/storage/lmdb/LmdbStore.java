@@ -253,7 +253,9 @@ public final class LmdbStore implements AutoCloseable {
   public long pageBytesFor(Memtable memtable) {
     long[] keys = {0};
     memtable.forEachKey(row -> keys[0]++);
-    return memtable.countedBytes() + Math.min(keys[0] * current.pageBytes(), pages.keyBytes());
+    long[] rowBytes = {0};
+    memtable.forEachRevision(row -> rowBytes[0] += row.storedBytes());
+    return rowBytes[0] + Math.min(keys[0] * current.pageBytes(), pages.keyBytes());
   }
 
   /** About how large a defragmented copy would be, in bytes. Any thread. */

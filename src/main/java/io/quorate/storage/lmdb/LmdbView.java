@@ -293,6 +293,9 @@ final class LmdbView implements DiskView {
         return KeyCursor.super.sized();
       }
       RevisionRow row = row(false);
+      if (codec.plainLength() > 0) {
+        return new SizedPair(row.kv(), codec.plainLength());
+      }
       long begin = nanoTime.getAsLong();
       ByteBuffer lmdbKey = keys.ofRevision(row.revision());
       ByteBuffer stored = generation.revs().get(txn, lmdbKey);
@@ -324,6 +327,7 @@ final class LmdbView implements DiskView {
         new ReadAhead.OfRevisions(generation, txn, kernel, nanoTime);
     private final Revision from;
     private boolean started;
+    private @Nullable Boolean mayBeCompressed;
 
     LmdbRevisionCursor(Revision from) {
       this.from = from;
@@ -334,10 +338,17 @@ final class LmdbView implements DiskView {
       return advance(Integer.MAX_VALUE);
     }
 
-    /** Larger rows have pages of their own, which stay on disk. */
+    /** Larger rows have pages of their own. Only the plain length of a value needs the first. */
     @Override
     public boolean skim() {
-      return advance(0);
+      return advance(mayBeCompressed() ? 1 : 0);
+    }
+
+    private boolean mayBeCompressed() {
+      if (mayBeCompressed == null) {
+        mayBeCompressed = MetaRows.allowCompression(LmdbView.this);
+      }
+      return mayBeCompressed;
     }
 
     @Override
@@ -350,8 +361,9 @@ final class LmdbView implements DiskView {
     @Override
     public int encodedBytesMax() {
       ByteBuffer stored = cursor.val();
-      return stored.remaining()
-          + (RowCodec.isInPieces(stored) ? codec.size(cursor.key(), stored).valueBytes() : 0);
+      return RowCodec.isInPieces(stored) || (mayBeCompressed() && RowCodec.hasPlainLength(stored))
+          ? codec.plainRowBytes(cursor.key(), stored)
+          : stored.remaining();
     }
 
     private boolean advance(int readBytesMax) {

@@ -30,6 +30,7 @@ final class LmdbWriter {
   private final LmdbKeys keys = new LmdbKeys();
   private final RowCodec codec = new RowCodec();
   private final ValuePieces pieces;
+  private boolean hasCompressed;
 
   LmdbWriter(LmdbGeneration generation) {
     this.generation = generation;
@@ -44,7 +45,8 @@ final class LmdbWriter {
     }
     try (Cursor<ByteBuffer> cursor = generation.revs().openCursor(txn)) {
       memtable.forEachRevision(row -> {
-        if (row.kv().value().size() > wholeBytesMax && !LmdbKeys.isLong(row.key())) {
+        hasCompressed |= row.kv().value().isCompressed();
+        if (row.kv().value().stored().size() > wholeBytesMax && !LmdbKeys.isLong(row.key())) {
           putRevisionInPieces(txn, cursor, row);
         } else {
           putRevision(cursor, row);
@@ -60,7 +62,8 @@ final class LmdbWriter {
 
   /** Writes the metadata; call it last, since its version depends on the other rows. */
   void putState(Txn<ByteBuffer> txn, StoreMeta state) {
-    Bytes encoded = state.encode(hasRowsAbove(txn, state.revision()));
+    hasCompressed = hasCompressed || MetaRows.allowCompression(new LmdbView(generation, txn));
+    Bytes encoded = state.encode(hasRowsAbove(txn, state.revision()), hasCompressed);
     putMeta(txn, MetaRows.STATE, pieces.exist(txn) ? ValuePieces.marked(encoded) : encoded);
   }
 
@@ -144,6 +147,11 @@ final class LmdbWriter {
     cursor.put(lmdbKey, encodeKey(lmdbKey, row));
   }
 
+  /** Makes {@link #putState} declare that rows may be compressed. */
+  void allowCompression() {
+    hasCompressed = true;
+  }
+
   ByteBuffer encodeKey(ByteBuffer lmdbKey, RevisionRow row) {
     boolean inline = row.kv().value().size() <= RowCodec.VALUE_INLINE_BYTES_MAX;
     return codec.encode(lmdbKey, row, false, inline && !row.isTombstone());
@@ -159,7 +167,7 @@ final class LmdbWriter {
       Txn<ByteBuffer> txn, Cursor<ByteBuffer> cursor, RevisionRow row) {
     ByteBuffer lmdbKey = keys.ofRevision(row.revision());
     cursor.put(lmdbKey, codec.encodeForPieces(lmdbKey, row), MDB_APPEND);
-    pieces.put(txn, row.revision(), row.kv().value());
+    pieces.put(txn, row.revision(), row.kv().value().stored());
   }
 
   void putTable(Txn<ByteBuffer> txn, SystemTable table, Bytes key, @Nullable Bytes value) {

@@ -44,6 +44,11 @@ public final class MetaRows {
         : new DiskState(StoreMeta.decode(state), finished, StoreMeta.isUnfinished(state));
   }
 
+  /** Whether rows of {@code view} may be compressed. Once true, it stays true for all copies. */
+  static boolean allowCompression(DiskView view) {
+    return view.get(SystemTable.META, STATE).filter(StoreMeta::allowsCompression).isPresent();
+  }
+
   /** What the rows of {@code view} count against the quota, in bytes. */
   public static long diskBytes(DiskView view) {
     return view.get(SystemTable.META, DISK_BYTES).map(row -> row.longAt(0)).orElse(0L);

@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import com.github.luben.zstd.util.Native;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.isolation.Isolation;
 import io.quorate.platform.os.OperatingSystem;
@@ -18,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Meta;
 
 /**
- * Loads the native libraries of lmdbjava and jffi, once in a process. An installation has them in
- * the folder that the launcher names. Without one, both unpack theirs to a file and delete it at an
- * orderly exit, which a member that a signal ends does not have. Here they unpack to a new folder,
- * which is deleted as soon as they are loaded. Windows cannot delete a loaded library, so there a
- * later process does.
+ * Loads the native libraries of lmdbjava, jffi and zstd-jni, once in a process. An installation has
+ * them in the folder that the launcher names. Without one, they unpack theirs to a file and delete
+ * it at an orderly exit, which a member that a signal ends does not have. Here they unpack to a new
+ * folder, which is deleted as soon as they are loaded. Windows cannot delete a loaded library, so
+ * there a later process does.
  *
  * <p>The folder is in {@code lmdbjava.extract.dir}, by default {@code java.io.tmpdir}. If that is
  * read-only, full or mounted {@code noexec}, it is beside the store.
@@ -34,13 +35,14 @@ public final class NativeLibraries {
   private static final String LMDB_DIR = "lmdbjava.extract.dir";
   private static final String LMDB_FILE = "lmdbjava.native.lib";
   private static final String INSTALLED = "jffi.boot.library.path";
+  private static final String ZSTD_FILE = "ZstdNativePath";
   private static final String JFFI_DIR = "jffi.extract.dir";
 
   /** What Java calls the processors for which lmdbjava has a library. */
   private static final List<String> PROCESSORS = List.of("amd64", "x86_64", "aarch64");
 
-  /** More than both libraries need, on each platform. */
-  private static final int UNPACKED_BYTES_MAX = 1 << 20;
+  /** More than the libraries need, on each platform. */
+  private static final int UNPACKED_BYTES_MAX = 2 << 20;
 
   /** A process that was killed between unpacking and loading has left an older folder. */
   private static final Duration ABANDONED_AFTER = Duration.ofMinutes(1);
@@ -100,7 +102,10 @@ public final class NativeLibraries {
       return false;
     }
     System.getProperties().putIfAbsent(LMDB_FILE, library.toString());
+    System.getProperties()
+        .putIfAbsent(ZSTD_FILE, library.resolveSibling("libzstd-jni.so").toString());
     Meta.version();
+    Native.load();
     return true;
   }
 
@@ -176,6 +181,7 @@ public final class NativeLibraries {
     try {
       // lmdbjava asks the context class loader, which is not ours on the common pool.
       Isolation.call(Meta::version);
+      Native.load(folder.toFile());
     } finally {
       set(LMDB_DIR, lmdb);
       set(JFFI_DIR, jffi);

@@ -6,6 +6,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RowSize;
+import io.quorate.core.mvcc.value.Value;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * flags (1) | main | sub | create | version | prevMain | prevSub   varints
  *           | lease (8, if there is one)
  *           | key length | key                     in revs, and in keys for a long key
+ *           | plain length                         if the value is compressed; in keys: may be
  *           | value length | value                 if the row contains its value
  *           | value length | its CRC-32C (4)       if its value is in {@link ValuePieces}
  *           | CRC-32C (4) over the LMDB key and all bytes before
@@ -34,8 +36,9 @@ final class RowCodec {
   private static final int HAS_LEASE = 4;
   private static final int HAS_KEY = 8;
   private static final int IN_PIECES = 16;
+  private static final int HAS_PLAIN_LENGTH = 32;
   private static final int FIELDS_BEFORE_PREVIOUS = 4;
-  private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 4;
+  private static final int FIXED_BYTES_MAX = 1 + 6 * 10 + 8 + 5 + 5 + 5 + 4;
 
   /** Reads the value of a revision from {@link ValuePieces}. */
   interface Pieces {
@@ -46,6 +49,7 @@ final class RowCodec {
   private final CRC32C crc = new CRC32C();
   private ByteBuffer out = ByteBuffer.allocateDirect(4096);
   private int at;
+  private int plainLength;
 
   /** A codec that reads no values in pieces. */
   RowCodec() {
@@ -60,20 +64,33 @@ final class RowCodec {
 
   /** Encodes {@code row} under LMDB key {@code lmdbKey}; valid until the next call. */
   ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, boolean withKey, boolean withValue) {
-    return encode(lmdbKey, row, (withKey ? HAS_KEY : 0) | (withValue ? HAS_VALUE : 0));
+    int content = (withKey ? HAS_KEY : 0) | (withValue ? HAS_VALUE : 0);
+    return encode(lmdbKey, row, content, plainLengthOf(row));
+  }
+
+  /**
+   * The same for a row of {@code keys} whose value has {@code plainBytes} and may be compressed.
+   */
+  ByteBuffer encodeSized(ByteBuffer lmdbKey, RevisionRow row, int plainBytes) {
+    return encode(lmdbKey, row, 0, plainBytes);
   }
 
   /** The same for a row of {@code revs} whose value the caller stores in pieces. */
   ByteBuffer encodeForPieces(ByteBuffer lmdbKey, RevisionRow row) {
-    return encode(lmdbKey, row, HAS_KEY | IN_PIECES);
+    return encode(lmdbKey, row, HAS_KEY | IN_PIECES, plainLengthOf(row));
   }
 
-  private ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, int content) {
+  private static int plainLengthOf(RevisionRow row) {
+    return row.kv().value().isCompressed() ? row.kv().value().size() : 0;
+  }
+
+  private ByteBuffer encode(ByteBuffer lmdbKey, RevisionRow row, int content, int plainBytes) {
     MvccKeyValue kv = row.kv();
     boolean withValue = (content & HAS_VALUE) != 0;
-    clear(FIXED_BYTES_MAX + kv.key().size() + (withValue ? kv.value().size() : Integer.BYTES));
+    Bytes value = kv.value().stored();
+    clear(FIXED_BYTES_MAX + kv.key().size() + (withValue ? value.size() : Integer.BYTES));
     int flags = content | (kv.isTombstone() ? TOMBSTONE : 0) | (kv.lease() != 0 ? HAS_LEASE : 0);
-    out.put((byte) flags);
+    out.put((byte) (flags | (plainBytes > 0 ? HAS_PLAIN_LENGTH : 0)));
     putVarLong(kv.modRevision());
     putVarLong(row.sub());
     putVarLong(kv.createRevision());
@@ -86,11 +103,14 @@ final class RowCodec {
     if ((content & HAS_KEY) != 0) {
       putBytes(kv.key());
     }
+    if (plainBytes > 0) {
+      putVarLong(plainBytes);
+    }
     if (withValue) {
-      putBytes(kv.value());
+      putBytes(value);
     } else if ((content & IN_PIECES) != 0) {
-      putVarLong(kv.value().size());
-      out.putInt(checksum(kv.value()));
+      putVarLong(value.size());
+      out.putInt(checksum(value));
     }
     out.putInt(checksum(lmdbKey, out.duplicate().flip()));
     return out.flip();
@@ -105,8 +125,8 @@ final class RowCodec {
   }
 
   /**
-   * The size of the value that makes {@code row} take {@code rowBytes} in {@code revs}; -1 if there
-   * is none.
+   * The size of the plain value that makes {@code row} take {@code rowBytes} in {@code revs}; -1 if
+   * there is none.
    */
   static int valueBytes(RevisionRow row, int rowBytes) {
     MvccKeyValue kv = row.kv();
@@ -155,6 +175,24 @@ final class RowCodec {
     return in.hasRemaining()
         && in.remaining() <= FIXED_BYTES_MAX + LmdbKeys.LMDB_BYTES_MAX
         && (in.get(in.position()) & IN_PIECES) != 0;
+  }
+
+  /**
+   * Whether the value of the row in {@code in} is compressed; in {@code keys}, whether it may be.
+   */
+  static boolean hasPlainLength(ByteBuffer in) {
+    return (in.get(in.position()) & HAS_PLAIN_LENGTH) != 0;
+  }
+
+  /** The plain length that the last decoded row had; 0 if it had none. */
+  int plainLength() {
+    return plainLength;
+  }
+
+  /** The size that a row of {@code revs} would have with its whole, plain value, or a bit more. */
+  int plainRowBytes(ByteBuffer lmdbKey, ByteBuffer in) {
+    int valueBytes = size(lmdbKey, in).valueBytes();
+    return at - in.position() + valueBytes + 2 * Integer.BYTES;
   }
 
   /** The main revision of the row in {@code in}. */
@@ -218,9 +256,9 @@ final class RowCodec {
     return new RowHead(decodeWithoutValue(lmdbKey, in), size(lmdbKey, in).valueBytes());
   }
 
-  /** Up to {@code bytes} of the value in a row of {@code revs}, unverified; null if it has none. */
+  /** Up to {@code bytes} of the plain value in a row of {@code revs}, unverified, or else null. */
   @Nullable Bytes valueStart(ByteBuffer in, int bytes) {
-    RowSize size = isInPieces(in) ? null : unverifiedSize(in);
+    RowSize size = isInPieces(in) || hasPlainLength(in) ? null : unverifiedSize(in);
     return size == null ? null : Bytes.copyOf(in.slice(at, Math.min(bytes, size.valueBytes())));
   }
 
@@ -230,10 +268,13 @@ final class RowCodec {
       at += (in.get(in.position()) & HAS_LEASE) != 0 ? Long.BYTES : 0;
       int keyBytes = (int) getVarLong(in);
       at += keyBytes;
+      long plainBytes = hasPlainLength(in) ? getVarLong(in) : -1;
       long valueBytes = isTombstone(in) ? 0 : getVarLong(in);
       long end = at + (isInPieces(in) ? Integer.BYTES : valueBytes) + Integer.BYTES;
-      return keyBytes >= 0 && valueBytes >= 0 && end == in.limit()
-          ? new RowSize((int) valueBytes, isTombstone(in), previous)
+      boolean isConsistent =
+          plainBytes < 0 || isInPieces(in) || plainBytes == in.getInt(at + Value.SIZE_AT);
+      return keyBytes >= 0 && valueBytes >= 0 && end == in.limit() && isConsistent
+          ? new RowSize((int) (plainBytes < 0 ? valueBytes : plainBytes), isTombstone(in), previous)
           : null;
     } catch (IndexOutOfBoundsException damaged) {
       return null;
@@ -281,11 +322,14 @@ final class RowCodec {
     }
     Bytes key = (flags & HAS_KEY) != 0 ? getBytes(in) : knownKey;
     boolean withValue = withValueOf.test(key);
-    Bytes value = Bytes.EMPTY;
-    if (withValue && (flags & HAS_VALUE) != 0) {
-      value = getBytes(in);
-    } else if (withValue && (flags & IN_PIECES) != 0) {
-      value = joined(in, new Revision(main, sub));
+    plainLength = hasPlainLength(in) ? (int) getVarLong(in) : 0;
+    Value value = Value.EMPTY;
+    if (withValue && (flags & (HAS_VALUE | IN_PIECES)) != 0) {
+      Bytes stored = (flags & HAS_VALUE) != 0 ? getBytes(in) : joined(in, new Revision(main, sub));
+      value = Value.ofStored(stored, plainLength > 0);
+      if (!value.isIntact()) {
+        throw new CorruptStoreException("the compressed value of revision " + main + " is damaged");
+      }
     }
     return new RevisionRow(
         new MvccKeyValue(key, create, main, version, value, lease),

@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.storage.sort.RowSorter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -63,6 +64,7 @@ public final class SortedImport {
 
   private final LmdbGeneration generation;
   private final Transactions transactions;
+  private final boolean compresses;
   private final LongConsumer progress;
   private final LmdbWriter writer;
   private final LmdbKeys keys = new LmdbKeys();
@@ -73,6 +75,7 @@ public final class SortedImport {
   private long rows;
   private long countedBytes;
   private long workedBytes;
+  private boolean hasCompressed;
 
   /** Whether the sorted rows of the present step are at a row. */
   private boolean hasMore;
@@ -80,7 +83,12 @@ public final class SortedImport {
   /**
    * @param progress gets a number that grows to about the size of all keys and values
    */
-  SortedImport(LmdbGeneration generation, Transactions transactions, LongConsumer progress) {
+  SortedImport(
+      LmdbGeneration generation,
+      Transactions transactions,
+      boolean compresses,
+      LongConsumer progress) {
+    this.compresses = compresses;
     this.generation = generation;
     this.transactions = transactions;
     this.progress = progress;
@@ -99,12 +107,21 @@ public final class SortedImport {
     return countedBytes;
   }
 
+  /** Whether {@link #run} has written a row that needs a store with compression. */
+  boolean hasCompressed() {
+    return hasCompressed;
+  }
+
   private void sort(RevisionRow row, RowSorter byKey) throws IOException {
     rows++;
     countedBytes += row.countedBytes();
+    // Only the last step compresses, so it is not known yet whether this value will shrink.
+    int size = row.kv().value().size();
+    boolean mayCompress = compresses && size > Value.PLAIN_BYTES_MAX;
+    hasCompressed |= mayCompress;
     if (!LmdbKeys.isLong(row.key())) {
       ByteBuffer key = sortKey(row);
-      byKey.add(key, writer.encodeKey(key, row));
+      byKey.add(key, mayCompress ? codec.encodeSized(key, row, size) : writer.encodeKey(key, row));
     }
     advance(row.countedBytes() - RevisionRow.OVERHEAD_BYTES);
   }
@@ -155,6 +172,7 @@ public final class SortedImport {
     while (true) {
       RevisionRow row = codec.decode(sorted.key(), sorted.value(), key, true);
       boolean hasValue = RowCodec.isComplete(sorted.value()) && !row.isTombstone();
+      int plainBytes = codec.plainLength();
       if (previous != null) {
         ByteBuffer link = ByteBuffer.allocate(REVISION_BYTES);
         link.putLong(previous.main()).putInt(previous.sub());
@@ -165,7 +183,11 @@ public final class SortedImport {
       if (!hasMore || !keyIn(sorted.key()).equals(key)) {
         RevisionRow newest = new RevisionRow(row.kv(), row.sub(), previous);
         ByteBuffer lmdbKey = keys.ofKey(key);
-        cursor.put(lmdbKey, codec.encode(lmdbKey, newest, false, hasValue), PutFlags.MDB_APPEND);
+        ByteBuffer encoded =
+            plainBytes > 0
+                ? codec.encodeSized(lmdbKey, newest, plainBytes)
+                : codec.encode(lmdbKey, newest, false, hasValue);
+        cursor.put(lmdbKey, encoded, PutFlags.MDB_APPEND);
         batchBytes += newest.countedBytes();
         return;
       }
@@ -178,7 +200,7 @@ public final class SortedImport {
     history.read((kv, sub) -> {
       Revision previous = previous(new Revision(kv.modRevision(), sub), links);
       RevisionRow row = new RevisionRow(kv, sub, previous);
-      batch.add(row);
+      batch.add(compresses ? row.with(kv.value().compressed()) : row);
       batchBytes += row.countedBytes();
       if (batchBytes >= BATCH_BYTES_MAX) {
         commit(this::appendRevisions);

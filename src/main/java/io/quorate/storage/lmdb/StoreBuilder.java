@@ -57,11 +57,17 @@ public final class StoreBuilder implements AutoCloseable {
   /**
    * Adds all revisions. Call it at most once, before anything else.
    *
+   * @param compresses whether to compress their values
    * @param progress gets a number that grows to about the size of their keys and values
    * @throws IOException if the disk is full or fails
    */
-  public void addAll(SortedImport.History history, LongConsumer progress) throws IOException {
-    countedBytes = new SortedImport(generation, this::write, progress).run(history);
+  public void addAll(SortedImport.History history, boolean compresses, LongConsumer progress)
+      throws IOException {
+    SortedImport sorted = new SortedImport(generation, this::write, compresses, progress);
+    countedBytes = sorted.run(history);
+    if (sorted.hasCompressed()) {
+      writer.allowCompression();
+    }
   }
 
   /** Passes the newest revision of each key that is not deleted to {@code sink}, without values. */

@@ -104,7 +104,7 @@ public final class StoreImport implements AutoCloseable {
     Check.that(sorted == null, "a row after the last one");
     batch.add(row);
     count(row);
-    batchBytes += row.countedBytes();
+    batchBytes += row.storedBytes();
     if (batch.size() >= BATCH_ROWS_MAX || batchBytes >= BATCH_BYTES_MAX) {
       flush();
     }

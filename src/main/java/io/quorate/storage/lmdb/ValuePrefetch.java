@@ -55,7 +55,7 @@ final class ValuePrefetch {
   /** The scan has read {@code row} from {@code revs}, which took {@code nanos}. */
   void read(RevisionRow row, long nanos) {
     int rows = (int) Math.min(valuesRead++, ROWS_MAX);
-    long copyNanos = row.kv().value().size() * COPY_NANOS_PER_BYTE;
+    long copyNanos = row.kv().value().stored().size() * COPY_NANOS_PER_BYTE;
     if (valuesAhead > 0) {
       valuesAhead--;
     } else if (nanos - copyNanos > ReadAhead.PAGE_NANOS_MAX && rows > 1) {

@@ -21,7 +21,7 @@ sealed interface HistoryRecord {
       return new ByteWriter(64 + pair.key().size() + pair.value().size())
           .put(1)
           .putBytes(pair.key())
-          .putBytes(pair.value())
+          .putBytes(pair.value().bytes())
           .putVarLong(pair.createRevision())
           .putVarLong(pair.modRevision())
           .putVarLong(pair.version())

@@ -136,7 +136,12 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   private static KeyValue pair(SizedPair pair) {
     MvccKeyValue kv = pair.kv();
     return new KeyValue(
-        kv.key(), kv.value(), kv.createRevision(), kv.modRevision(), kv.version(), kv.lease());
+        kv.key(),
+        kv.value().bytes(),
+        kv.createRevision(),
+        kv.modRevision(),
+        kv.version(),
+        kv.lease());
   }
 
   @Override

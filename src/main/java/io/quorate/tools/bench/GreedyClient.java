@@ -2,6 +2,7 @@ package io.quorate.tools.bench;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.EtcdError.Code;
+import io.quorate.base.SeededRandom;
 import io.quorate.client.wire.ChannelSettings;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
@@ -35,7 +36,8 @@ final class GreedyClient implements AutoCloseable {
 
   private static final long RETRY_MILLIS = 10;
 
-  private static final ByteString VALUE = ByteString.copyFrom(new byte[VALUE_BYTES]);
+  private static final ByteString VALUE =
+      ByteString.copyFrom(new SeededRandom(0).nextBytes(VALUE_BYTES));
 
   /** All keys, as a key and as the end of a range. */
   private static final ByteString ALL = ByteString.copyFrom(new byte[1]);

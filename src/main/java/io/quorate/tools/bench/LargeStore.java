@@ -65,6 +65,9 @@ final class LargeStore implements AutoCloseable {
   /** A prime above every number of keys, so its multiples visit each key once. */
   private static final long SCATTERED = 2_654_435_761L;
 
+  /** Three random bits in each byte shrink about 2.6 times, as pods in production do. */
+  private static final int COMPRESSIBLE_MASK = 0b111;
+
   private static final ByteString FIRST = ByteString.copyFromUtf8(Loads.OBJECTS);
   private static final ByteString END = ByteString.copyFromUtf8(Loads.OBJECTS + "~");
 
@@ -72,11 +75,18 @@ final class LargeStore implements AutoCloseable {
   private final Scenario.Collector collector;
   private final int keys;
   private final int valueBytes;
+  private final boolean isCompressible;
   private final Connections connections;
   private final GrpcChannel channel;
   private int absent;
 
-  LargeStore(MeasuredCluster cluster, Scenario.Collector collector, int keys, int valueBytes) {
+  LargeStore(
+      MeasuredCluster cluster,
+      Scenario.Collector collector,
+      int keys,
+      int valueBytes,
+      boolean isCompressible) {
+    this.isCompressible = isCompressible;
     this.cluster = cluster;
     this.collector = collector;
     this.keys = keys;
@@ -111,6 +121,9 @@ final class LargeStore implements AutoCloseable {
   private PutRequest put(long number) {
     byte[] value = new byte[valueBytes];
     ThreadLocalRandom.current().nextBytes(value);
+    for (int i = 0; isCompressible && i < value.length; i++) {
+      value[i] = (byte) ('0' + (value[i] & COMPRESSIBLE_MASK));
+    }
     return PutRequest.newBuilder()
         .setKey(Loads.objectKey(number))
         .setValue(ByteString.copyFrom(value))

@@ -38,6 +38,11 @@ final class LargeStoreScenario extends Scenario {
   private int valueBytes = 1_024;
 
   @Option(
+      names = "--compressible",
+      description = "write values that compress like pods, instead of random bytes")
+  private boolean isCompressible;
+
+  @Option(
       names = "--rate",
       paramLabel = "N",
       description = "small writes per second, or 0 for none; default: ${DEFAULT-VALUE}")
@@ -105,9 +110,10 @@ final class LargeStoreScenario extends Scenario {
   Fact load() {
     return new Fact(
         "load",
-        "%d keys with values of %d bytes, %d small writes and %d updates a second%s"
+        "%d keys with %svalues of %d bytes, %d small writes and %d updates a second%s"
             .formatted(
                 keys,
+                isCompressible ? "compressible " : "",
                 valueBytes,
                 rate,
                 updates,
@@ -117,7 +123,7 @@ final class LargeStoreScenario extends Scenario {
   @Override
   void run(MeasuredCluster cluster, Collector collector) throws IOException {
     ChannelSettings member = cluster.clientSettings().get(0);
-    try (LargeStore store = new LargeStore(cluster, collector, keys, valueBytes);
+    try (LargeStore store = new LargeStore(cluster, collector, keys, valueBytes, isCompressible);
         PeriodicCompaction compaction =
             new PeriodicCompaction(member, Duration.ofSeconds(compactSeconds))) {
       Traffic traffic = new Traffic(member, store, collector);

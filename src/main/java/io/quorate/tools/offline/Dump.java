@@ -81,7 +81,7 @@ public final class Dump {
     if (row.isTombstone()) {
       fields.put("deleted", true);
     } else {
-      fields.put("value", kv.value());
+      fields.put("value", kv.value().bytes());
       RecordTree.put(fields, "create", kv.createRevision());
       RecordTree.put(fields, "version", kv.version());
       RecordTree.put(fields, "lease", kv.lease());

@@ -1,5 +1,6 @@
 package io.quorate.tools.offline;
 
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.core.statemachine.ClusterVersion;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -77,6 +78,7 @@ final class RecordTree {
       case Collection<?> all when all.isEmpty() -> null;
       case Collection<?> all ->
           all.stream().flatMap(each -> Stream.ofNullable(node(name, each))).toList();
+      case Value stored -> stored.isIntact() ? stored.bytes() : stored.toString();
       case ClusterVersion version -> version.toString();
       case Record record -> variant(record);
       default -> value;

@@ -81,7 +81,7 @@ class InspectionModelTest {
       MvccKeyValue old = rows.isEmpty() ? null : rows.get(rows.size() - 1);
       long version = old == null ? 1 : old.version() + 1;
       long create = version == 1 ? revision : old.createRevision();
-      rows.add(new MvccKeyValue(put.key(), create, revision, version, put.value(), 0));
+      rows.add(new MvccKeyValue(put.key(), create, revision, version, put.value().bytes(), 0));
     }
   }
 

@@ -103,7 +103,12 @@ public final class StoreScript {
         result.kvs().stream()
             .map(kv ->
                 new MvccKeyValue(
-                    kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), kv.value(), 0))
+                    kv.key(),
+                    kv.createRevision(),
+                    kv.modRevision(),
+                    kv.version(),
+                    kv.value().bytes(),
+                    0))
             .toList();
     return new KvOpResult.Range(result.revision(), kvs, result.more(), result.count());
   }
@@ -264,6 +269,6 @@ public final class StoreScript {
         String.format(
             " create=%d mod=%d version=%d", kv.createRevision(), kv.modRevision(), kv.version());
     String lease = kv.lease() == 0 ? "" : " lease=" + kv.lease();
-    return kv.key() + " = " + kv.value() + numbers + lease;
+    return kv.key() + " = " + kv.value().bytes() + numbers + lease;
   }
 }

@@ -273,14 +273,14 @@ class CommandCodecTest {
             new TreeSet<>(Set.of(5L)),
             true);
     StoreMeta meta = new StoreMeta(1, 2, 3, -1, 4, members);
-    assertThat(StoreMeta.decode(meta.encode(false))).isEqualTo(meta);
-    assertThat(StoreMeta.decode(meta.encode(true))).isEqualTo(meta);
-    byte[] later = meta.encode(false).toArray();
-    later[0] = 7;
+    assertThat(StoreMeta.decode(meta.encode(false, false))).isEqualTo(meta);
+    assertThat(StoreMeta.decode(meta.encode(true, false))).isEqualTo(meta);
+    byte[] later = meta.encode(false, false).toArray();
+    later[0] = 8;
     assertThatThrownBy(() -> StoreMeta.decode(Bytes.wrap(later)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
-            "store format 7, but this version only knows formats up to 6; Quorate 0.2.0"
+            "store format 8, but this version only knows formats up to 7; Quorate 0.2.0"
                 + " reads it");
   }
 }

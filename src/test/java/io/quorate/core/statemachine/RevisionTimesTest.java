@@ -155,7 +155,7 @@ class RevisionTimesTest {
   void metadataWithTimesStillTellsOfAnUnfinishedEntry() {
     StoreMeta meta = state.state().meta();
     for (boolean isUnfinished : List.of(false, true)) {
-      Bytes encoded = meta.encode(isUnfinished);
+      Bytes encoded = meta.encode(isUnfinished, false);
       assertThat((int) encoded.at(0)).isEqualTo(FormatVersions.STORE_WITH_TIMES);
       assertThat(StoreMeta.isUnfinished(encoded)).isEqualTo(isUnfinished);
       assertThat(StoreMeta.decode(encoded)).isEqualTo(meta);

@@ -81,6 +81,7 @@ class BackendExportTest {
               sink.add(kv, 0);
             }
           },
+          true,
           bytes -> {});
       builder.add(state.toMemtable());
       builder.finish(

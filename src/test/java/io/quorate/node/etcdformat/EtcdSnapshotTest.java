@@ -137,7 +137,7 @@ class EtcdSnapshotTest {
   void linksEachRevisionToTheOneThatItSupersedes() throws Exception {
     try (LmdbStore store = imported(EtcdFiles.unpack(dir, "3.7.db"));
         DiskView disk = store.openView()) {
-      assertThat(disk.newest(LONG_KEY).kv().value()).isEqualTo(Bytes.utf8("long"));
+      assertThat(disk.newest(LONG_KEY).kv().value().bytes()).isEqualTo(Bytes.utf8("long"));
       List<Long> history = new ArrayList<>();
       for (var row = disk.newest(Bytes.utf8("k6"));
           row != null;

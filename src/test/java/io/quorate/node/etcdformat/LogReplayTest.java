@@ -50,7 +50,7 @@ class LogReplayTest {
             .entry(2, header.concat(EtcdDirs.field(6, txn.build().toByteArray())))
             .write(folder);
     try (EtcdMember etcd = EtcdMember.open(root, Optional.empty(), false, false)) {
-      etcd.writeTo(Files.createTempDirectory(folder, "store"), bytes -> {});
+      etcd.writeTo(Files.createTempDirectory(folder, "store"), true, bytes -> {});
     }
   }
 

@@ -152,7 +152,7 @@ class CheckpointerTest {
       StoreMeta meta = new StoreMeta(9, 2, 2, -1, 0, Membership.of(Set.of(1L)));
       content.add(
           SystemTable.META,
-          List.of(new StoreImport.TableRow(Bytes.utf8("state"), meta.encode(false))));
+          List.of(new StoreImport.TableRow(Bytes.utf8("state"), meta.encode(false, false))));
       content.add(
           new RevisionRow(new MvccKeyValue(Bytes.utf8("k"), 2, 2, 1, Bytes.EMPTY, 0), 0, null));
       content.finish();

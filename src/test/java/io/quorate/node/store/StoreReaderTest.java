@@ -262,7 +262,7 @@ class StoreReaderTest {
     for (MvccKeyValue kv : range.kvs()) {
       assertThat(kv.modRevision()).as("key %s at %d", kv.key(), revision).isEqualTo(revision);
       if (!kv.key().equals(TOGGLE)) {
-        assertThat(kv.value().utf8().split("-")[0]).isEqualTo("" + revision);
+        assertThat(kv.value().bytes().utf8().split("-")[0]).isEqualTo("" + revision);
       }
     }
   }

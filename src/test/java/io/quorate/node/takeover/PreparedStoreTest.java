@@ -38,7 +38,7 @@ class PreparedStoreTest {
   void convert() throws IOException {
     root = etcdDir(1, 3);
     source = start(root, root);
-    source.convert(2, bytes -> {});
+    source.convert(2, true, bytes -> {});
     converted = source.status().prepared().orElseThrow();
   }
 
@@ -105,7 +105,7 @@ class PreparedStoreTest {
 
   @Test
   void sendsNoChunkOfAnotherStore() throws IOException {
-    source.convert(2, bytes -> {});
+    source.convert(2, true, bytes -> {});
     assertThat(chunk(0).isEmpty()).isTrue();
   }
 
@@ -164,7 +164,7 @@ class PreparedStoreTest {
 
   private PreparedStore receiverOf(String converting, String copying) throws IOException {
     source = startWith(1, converting);
-    source.convert(2, bytes -> {});
+    source.convert(2, true, bytes -> {});
     converted = source.status().prepared().orElseThrow();
     return startWith(2, copying);
   }

@@ -95,6 +95,7 @@ class TakeoverTest {
             expectsOthers,
             urls -> isOwnPod,
             quotaBytes,
+            true,
             () -> new NodeSettings.Peers(List.of(endpoint), TlsContext.none()),
             ConfigFactory.empty()),
         List.of(),

@@ -1,6 +1,7 @@
 package io.quorate.server.load;
 
 import com.google.protobuf.ByteString;
+import io.quorate.base.SeededRandom;
 import io.quorate.proto.etcd.AuthRoleListResponse;
 import io.quorate.proto.etcd.AuthUserListResponse;
 import io.quorate.proto.etcd.LeaseLeasesResponse;
@@ -73,7 +74,7 @@ final class Operator implements AutoCloseable {
   }
 
   private void write(BulkData data) {
-    ByteString value = ByteString.copyFrom(new byte[data.valueBytes()]);
+    ByteString value = ByteString.copyFrom(new SeededRandom(0).nextBytes(data.valueBytes()));
     int ops = Math.min(TXN_OPS_MAX, 1 + TXN_BYTES / data.valueBytes());
     TxnRequest.Builder txn = TxnRequest.newBuilder();
     for (int i = 0; i < data.keys(); i++) {

@@ -45,7 +45,10 @@ final class SweepRun {
   private static final int SHORT_TTL_SECONDS = 20;
 
   /** Values are slices of this. */
-  private static final ByteString NOISE = noise(20 << 20);
+  private static final ByteString NOISE = noise(20 << 20, 0xff);
+
+  /** Every other value is a slice of this instead, and can be compressed. */
+  private static final ByteString TEXT = noise(20 << 20, 0x07);
 
   private record Rpc(String name, Message response) {}
 
@@ -92,9 +95,12 @@ final class SweepRun {
     client = new WireClient(memberOf(sweep.calls()), sweep.calls().wire());
   }
 
-  private static ByteString noise(int length) {
+  private static ByteString noise(int length, int mask) {
     byte[] bytes = new byte[length];
     new Random(0).nextBytes(bytes);
+    for (int i = 0; i < length; i++) {
+      bytes[i] &= (byte) mask;
+    }
     return ByteString.copyFrom(bytes);
   }
 
@@ -211,7 +217,7 @@ final class SweepRun {
     int offset = key + version;
     return PutRequest.newBuilder()
         .setKey(prefix.concat(ByteString.copyFromUtf8(padding + number)))
-        .setValue(NOISE.substring(offset, offset + valueBytes))
+        .setValue((offset % 2 == 0 ? NOISE : TEXT).substring(offset, offset + valueBytes))
         .setLease(first)
         .setPrevKv(sweep.calls().prevKv())
         .build();

@@ -242,8 +242,8 @@ public final class SimNode extends SimMachine {
             dir -> disk.volume(),
             AutoCompaction.Policy.OFF,
             PACE,
-            new UndoSettings(
-                Duration.ofDays(1), 1L << (12 + world.random().nextInt(8)), List.of())),
+            new UndoSettings(Duration.ofDays(1), 1L << (12 + world.random().nextInt(8)), List.of()),
+            true),
         new NodeSettings.Peers(List.of(), TlsContext.none()),
         new NodeSettings.Elections(swarm.preVote, true, priority),
         new NodeSettings.Membership(

@@ -120,7 +120,7 @@ class CompactionTest extends LmdbFixture {
     harness.compact(4);
     assertThat(harness.removeRows(100)).isTrue();
     assertThat(harness.range(KvOp.Range.of(KeyRange.single(Bytes.utf8(key)))).kvs())
-        .extracting(kv -> kv.value().utf8())
+        .extracting(kv -> kv.value().bytes().utf8())
         .containsExactly("new");
     assertThat(disk.bytes()).isEqualTo(recountedBytes());
   }

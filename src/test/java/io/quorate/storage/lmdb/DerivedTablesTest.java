@@ -139,7 +139,7 @@ class DerivedTablesTest {
 
       DerivedTables.restoreDroppedKeys(disk.store(), key -> {});
       assertThat(DiskRows.of(disk))
-          .map(row -> row.key() + "=" + row.kv().value())
+          .map(row -> row.key() + "=" + row.kv().value().bytes())
           .containsExactly("b=second", "c=v", "a=again", "b=again");
     }
   }

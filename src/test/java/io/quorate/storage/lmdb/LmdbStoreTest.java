@@ -149,11 +149,12 @@ class LmdbStoreTest {
         harness.compact(harness.store().revision());
         assertThat(harness.removeRows(100)).isTrue();
         assertThat(DiskRows.of(old)).isEqualTo(before);
-        assertThat(old.newest(Bytes.utf8("a")).kv().value()).isEqualTo(Bytes.utf8("1"));
+        assertThat(old.newest(Bytes.utf8("a")).kv().value().bytes()).isEqualTo(Bytes.utf8("1"));
       }
       try (DiskView fresh = disk.openView()) {
         assertThat(DiskRows.of(fresh)).hasSize(1);
-        assertThat(fresh.newest(Bytes.utf8("a")).kv().value()).isEqualTo(Bytes.utf8("next19"));
+        assertThat(fresh.newest(Bytes.utf8("a")).kv().value().bytes())
+            .isEqualTo(Bytes.utf8("next19"));
       }
     }
   }
@@ -198,7 +199,7 @@ class LmdbStoreTest {
     assertThat(count).isEqualTo(12);
     for (String key : new String[] {"key3", "new", "k".repeat(601)}) {
       KeyRange single = KeyRange.single(Bytes.utf8(key));
-      assertThat(harness.range(KvOp.Range.of(single)).kvs().get(0).value())
+      assertThat(harness.range(KvOp.Range.of(single)).kvs().get(0).value().bytes())
           .isEqualTo(Bytes.utf8("while it copies"));
     }
     try (DiskView view = harness.disk().openView()) {

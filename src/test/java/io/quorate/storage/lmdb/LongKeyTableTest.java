@@ -69,7 +69,7 @@ class LongKeyTableTest {
         Bytes key = keys.get(i);
         KvOpResult.Range one = harness.range(KvOp.Range.of(KeyRange.single(key)));
         assertThat(keysOf(one)).containsExactly(key);
-        assertThat(one.kvs().get(0).value()).isEqualTo(Bytes.utf8("v" + key.size()));
+        assertThat(one.kvs().get(0).value().bytes()).isEqualTo(Bytes.utf8("v" + key.size()));
         assertThat(keysOf(harness.range(range(key, null, 0))))
             .isEqualTo(keys.subList(i, keys.size()));
         assertThat(keysOf(harness.range(range(Bytes.EMPTY, key, 0)))).isEqualTo(keys.subList(0, i));

@@ -55,7 +55,7 @@ class OldRevisionTest {
               false,
               false,
               KvOp.RevisionBounds.NONE);
-      return RangeReader.execute(view, range).kvs().get(0).value();
+      return RangeReader.execute(view, range).kvs().get(0).value().bytes();
     }
   }
 

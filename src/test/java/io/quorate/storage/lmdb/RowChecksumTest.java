@@ -195,7 +195,8 @@ class RowChecksumTest {
         DiskView view = disk.openView()) {
       assertThatThrownBy(() -> view.newest(KEY)).isInstanceOf(IllegalStateException.class);
       assertThatThrownBy(() -> view.newest(LONG_KEY)).isInstanceOf(IllegalStateException.class);
-      assertThat(view.at(new Revision(2, 0)).kv().value()).isEqualTo(Bytes.utf8("first value"));
+      assertThat(view.at(new Revision(2, 0)).kv().value().bytes())
+          .isEqualTo(Bytes.utf8("first value"));
     }
   }
 }

@@ -39,7 +39,7 @@ class SortedImportTest {
     long never = KvStore.NEVER_COMPACTED;
     long last = history.get(history.size() - 1).modRevision();
     try (StoreBuilder builder = new StoreBuilder(dir, LmdbDisk.MAP_BYTES)) {
-      builder.addAll(of(history), progress);
+      builder.addAll(of(history), true, progress);
       builder.finish(new StoreMeta(1, 1, last, never, 0, Membership.of(Set.of(1L))), never);
     }
   }

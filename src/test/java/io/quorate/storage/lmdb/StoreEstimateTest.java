@@ -68,7 +68,7 @@ class StoreEstimateTest {
         history.add(kv);
         estimate.add(kv, 0);
       }
-      builder.addAll(SortedImportTest.of(history), bytes -> {});
+      builder.addAll(SortedImportTest.of(history), false, bytes -> {});
       builder.forEachKey(keys -> {
         ImportedState state = new ImportedState();
         keys.stream().filter(kv -> leases > 0).forEach(kv -> state.attach(kv.lease(), kv.key()));

@@ -34,7 +34,7 @@ class StoreImportTest {
 
   private static List<StoreImport.TableRow> state(long index) {
     StoreMeta meta = new StoreMeta(index, 2, index, -1, 0, Membership.of(Set.of(1L)));
-    return List.of(new StoreImport.TableRow(MetaRows.STATE, meta.encode(false)));
+    return List.of(new StoreImport.TableRow(MetaRows.STATE, meta.encode(false, false)));
   }
 
   private List<String> left() throws IOException {
@@ -54,7 +54,7 @@ class StoreImportTest {
       assertThat(store.meta().appliedIndex()).isEqualTo(9);
       assertThat(store.isJustInstalled()).isTrue();
       try (DiskView view = store.openView()) {
-        assertThat(view.newest(Bytes.utf8("k3")).kv().value()).isEqualTo(Bytes.utf8("v"));
+        assertThat(view.newest(Bytes.utf8("k3")).kv().value().bytes()).isEqualTo(Bytes.utf8("v"));
       }
       assertThat(left()).containsExactly("gen-2");
     }

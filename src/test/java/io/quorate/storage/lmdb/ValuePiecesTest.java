@@ -62,7 +62,7 @@ class ValuePiecesTest extends LmdbFixture {
 
   private Bytes value(Bytes key) {
     try (DiskView view = disk.openView()) {
-      return Objects.requireNonNull(view.newest(key)).kv().value();
+      return Objects.requireNonNull(view.newest(key)).kv().value().bytes();
     }
   }
 
@@ -85,7 +85,7 @@ class ValuePiecesTest extends LmdbFixture {
       assertThat(Objects.requireNonNull(view.sizeOf(FIRST)).valueBytes()).isEqualTo(bytes);
       assertThat(Objects.requireNonNull(rows.nextHead()).valueBytes()).isEqualTo(bytes);
       assertThat(rows.encodedBytesMax()).isBetween(bytes + 8, bytes + 30);
-      assertThat(rows.row().kv().value()).isEqualTo(value);
+      assertThat(rows.row().kv().value().bytes()).isEqualTo(value);
       assertThat(keys.next()).isTrue();
       assertThat(keys.sized().valueBytes()).isEqualTo(bytes);
     }
@@ -149,7 +149,7 @@ class ValuePiecesTest extends LmdbFixture {
     assertThat(storedState().startsWith(Bytes.utf8("\6\0050.6.0"))).isTrue();
     try (DiskView view = disk.openView()) {
       assertThat(view.get(SystemTable.META, MetaRows.STATE))
-          .contains(LmdbDisk.meta(2, -1).encode(false));
+          .contains(LmdbDisk.meta(2, -1).encode(false, false));
     }
   }
 

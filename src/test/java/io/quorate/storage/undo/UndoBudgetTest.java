@@ -80,7 +80,8 @@ class UndoBudgetTest {
       shrinkage =
           shrinkage.plus(Shrinkage.of(RevisionRow.countedBytes(key.length(), old.value().size())));
       retired.add(
-          new Retired(old.withoutValue(), old.value().size(), revision, isDeleted, old::value));
+          new Retired(
+              old.withoutValue(), old.value().size(), revision, isDeleted, old.value()::bytes));
     }
     return old;
   }

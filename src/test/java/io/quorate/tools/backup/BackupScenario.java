@@ -519,7 +519,7 @@ final class BackupScenario implements AutoCloseable {
           pairs.add(
               new KeyValue(
                   kv.key(),
-                  kv.value(),
+                  kv.value().bytes(),
                   kv.createRevision(),
                   kv.modRevision(),
                   kv.version(),

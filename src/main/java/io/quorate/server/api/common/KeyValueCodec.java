@@ -29,7 +29,7 @@ public final class KeyValueCodec {
     ResponseHeaderCodec.write(out, 2, kv.createRevision());
     ResponseHeaderCodec.write(out, 3, kv.modRevision());
     ResponseHeaderCodec.write(out, 4, kv.version());
-    write(out, 5, kv.value());
+    write(out, 5, kv.value().bytes());
     ResponseHeaderCodec.write(out, 6, kv.lease());
   }
 

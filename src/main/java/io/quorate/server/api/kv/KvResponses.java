@@ -280,7 +280,7 @@ final class KvResponses {
         .setCreateRevision(kv.createRevision())
         .setModRevision(kv.modRevision())
         .setVersion(kv.version())
-        .setValue(string(kv.value()))
+        .setValue(string(kv.value().bytes()))
         .setLease(kv.lease())
         .build();
   }

@@ -418,7 +418,7 @@ final class ClusterCopy implements AutoCloseable {
   static Op op(MvccKeyValue pair) {
     return pair.isTombstone()
         ? Delete.of(Interval.of(pair.key()))
-        : Put.of(pair.key(), pair.value()).withLease(pair.lease());
+        : Put.of(pair.key(), pair.value().bytes()).withLease(pair.lease());
   }
 
   static CommandException failed(String why) {

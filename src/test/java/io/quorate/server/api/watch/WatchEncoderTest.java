@@ -41,7 +41,7 @@ class WatchEncoderTest {
         .setCreateRevision(kv.createRevision())
         .setModRevision(kv.modRevision())
         .setVersion(kv.version())
-        .setValue(ByteString.copyFrom(kv.value().toArray()))
+        .setValue(ByteString.copyFrom(kv.value().bytes().toArray()))
         .setLease(kv.lease())
         .build();
   }
