@@ -509,6 +509,9 @@
                 <replace dir="${protoc.output}" includes="**/*HandlerFactory.java"
                          token="GrpcMarshalling.unmarshal(" value="io.quorate.proto.StrictRequest.unmarshal("
                          encoding="UTF-8" failOnNoReplacements="true"/>
+                <replace dir="${protoc.output}" includes="**/*.java"
+                         token="new GoogleProtobufSerializer&lt;>(" value="new io.quorate.proto.StrictRequest.Serializer&lt;>("
+                         encoding="UTF-8" failOnNoReplacements="true"/>
                 <copy file="${project.basedir}/src/main/proto/StrictRequest.java"
                       todir="${generated.messages}/io/quorate/proto"/>
                 <copy todir="${generated.messages}">
@@ -738,7 +741,7 @@
                        which would become a backslash on Windows. -->
                   <excludes>
                     <exclude>%regex[io.quorate.proto.*[^A-Za-z0-9_$](KV|Watch|Lease|Cluster|Maintenance|Auth|Lock|Election|Health|Backup|Renewal|Inspect)(HandlerFactory)?([$].*)?[.]class]</exclude>
-                    <exclude>io/quorate/proto/StrictRequest.class</exclude>
+                    <exclude>io/quorate/proto/StrictRequest*.class</exclude>
                     <exclude>io/quorate/proto/files/**</exclude>
                   </excludes>
                 </filter>

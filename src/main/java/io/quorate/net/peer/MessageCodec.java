@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * Encodes Raft messages: a version, the code of the kind, sender, receiver and term, then the
@@ -143,15 +144,25 @@ public final class MessageCodec {
   /** The bytes of {@code message}. */
   public static Bytes encode(Message message) {
     byte[] array = new byte[sizeBytes(message)];
-    encode(message, ByteBuffer.wrap(array));
+    ByteBuffer out = ByteBuffer.wrap(array);
+    encode(message, out, payload -> out.put(payload.unsafeArray()));
     return Bytes.wrap(array);
   }
 
-  /** Writes {@code message} to {@code out}, which has capacity for {@link #sizeBytes}. */
-  static void encode(Message message, ByteBuffer out) {
+  /** The entries' data in {@code message}, in its order. */
+  static List<Bytes> payloadsOf(Message message) {
+    return switch (message) {
+      case Message.Append m -> m.entries().stream().map(LogEntry::data).toList();
+      case Message.Propose m -> m.payloads();
+      default -> List.of();
+    };
+  }
+
+  /** Writes {@code message} to {@code out}, but passes each of its payloads to {@code payloads}. */
+  static void encode(Message message, ByteBuffer out, Consumer<Bytes> payloads) {
     out.put((byte) VERSION).put((byte) Kind.of(message).code);
     out.putLong(message.from()).putLong(message.to()).putLong(message.term());
-    putFields(out, message);
+    putFields(out, message, payloads);
   }
 
   /**
@@ -281,11 +292,11 @@ public final class MessageCodec {
   }
 
   /** Writes the fields after the header. */
-  private static void putFields(ByteBuffer out, Message message) {
+  private static void putFields(ByteBuffer out, Message message, Consumer<Bytes> payloads) {
     switch (message) {
       case Message.Append m -> {
         out.putLong(m.prevIndex()).putLong(m.prevTerm()).putLong(m.commit());
-        putEntries(out, m.entries());
+        putEntries(out, m.entries(), payloads);
       }
       case Message.AppendReply m ->
           out.putLong(m.index())
@@ -297,7 +308,7 @@ public final class MessageCodec {
       case Message.HeartbeatReply m -> out.putLong(m.round());
       case Message.Propose m -> {
         out.put((byte) m.entryKind().code()).putInt(m.payloads().size());
-        m.payloads().forEach(payload -> putBytes(out, payload));
+        m.payloads().forEach(payload -> putBytes(out, payload, payloads));
       }
       case Message.ReadIndex m -> out.putLong(m.context());
       case Message.ReadIndexReply m -> out.putLong(m.context()).putLong(m.index());
@@ -320,8 +331,9 @@ public final class MessageCodec {
     return (byte) (flag ? 1 : 0);
   }
 
-  private static void putBytes(ByteBuffer out, Bytes bytes) {
-    out.putInt(bytes.size()).put(bytes.unsafeArray());
+  private static void putBytes(ByteBuffer out, Bytes bytes, Consumer<Bytes> payloads) {
+    out.putInt(bytes.size());
+    payloads.accept(bytes);
   }
 
   private static void putPosition(ByteBuffer out, LogPosition log) {
@@ -329,11 +341,11 @@ public final class MessageCodec {
     out.putLong(log.commit()).putLong(log.commitTerm());
   }
 
-  private static void putEntries(ByteBuffer out, List<LogEntry> entries) {
+  private static void putEntries(ByteBuffer out, List<LogEntry> entries, Consumer<Bytes> payloads) {
     out.putInt(entries.size());
     for (LogEntry entry : entries) {
       out.putLong(entry.term()).putLong(entry.index()).put((byte) entry.kind().code());
-      putBytes(out, entry.data());
+      putBytes(out, entry.data(), payloads);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +31,11 @@ final class SendQueue {
     /** Whether it counts for the limits of large frames. */
     boolean isLarge();
 
-    /** Writes {@link #sizeBytes} bytes. */
-    void write(ByteBuffer out);
+    /** The parts that {@link #write} passes on. */
+    List<Bytes> payloads();
+
+    /** Writes {@link #sizeBytes} bytes, partly to {@code out} and partly to {@code payloads}. */
+    void write(ByteBuffer out, Consumer<Bytes> payloads);
   }
 
   /** A Raft message, which is encoded when it is sent. */
@@ -42,8 +46,13 @@ final class SendQueue {
     }
 
     @Override
-    public void write(ByteBuffer out) {
-      MessageCodec.encode(message, out);
+    public List<Bytes> payloads() {
+      return MessageCodec.payloadsOf(message);
+    }
+
+    @Override
+    public void write(ByteBuffer out, Consumer<Bytes> payloads) {
+      MessageCodec.encode(message, out, payloads);
     }
   }
 
@@ -55,8 +64,14 @@ final class SendQueue {
     }
 
     @Override
-    public void write(ByteBuffer out) {
-      out.put(head.unsafeArray()).put(payload.unsafeArray());
+    public List<Bytes> payloads() {
+      return List.of(payload);
+    }
+
+    @Override
+    public void write(ByteBuffer out, Consumer<Bytes> payloads) {
+      out.put(head.unsafeArray());
+      payloads.accept(payload);
     }
   }
 
@@ -167,11 +182,6 @@ final class SendQueue {
         batch.add(frame);
       }
     }
-    ByteBuffer out = ByteBuffer.allocate(bytes);
-    for (Frame frame : batch) {
-      out.putInt(frame.sizeBytes());
-      frame.write(out);
-    }
-    return ByteString.fromArrayUnsafe(out.array());
+    return FrameBatch.encode(batch, bytes);
   }
 }

@@ -103,4 +103,17 @@ class SendQueueTest {
     assertThat(queue.offer(heartbeat(2))).isFalse();
     assertThat(queue.poll()).isNull();
   }
+
+  @Test
+  void sendsLargePayloadsWithoutCopyingThem() {
+    SendQueue.MessageFrame large = append(FrameBatch.SHARED_BYTES_MIN);
+    List<SendQueue.MessageFrame> frames = List.of(large, append(9), large, heartbeat(1), large);
+    queue.offer(frames);
+    assertThat(drain()).isEqualTo(frames.stream().map(SendQueue.MessageFrame::message).toList());
+
+    queue.offer(large);
+    ByteString batch = queue.poll();
+    large.payloads().getFirst().unsafeArray()[FrameBatch.SHARED_BYTES_MIN - 1] = 7;
+    assertThat(batch.last()).isEqualTo((byte) 7);
+  }
 }
