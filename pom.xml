@@ -44,6 +44,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws.version>2.61.7</aws.version>
@@ -363,6 +364,12 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
       <version>${hdrhistogram.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>${pcollections.version}</version>
       <optional>true</optional>
     </dependency>
     <!-- Scripts that the console serves to the browser. htm has Preact inside. -->
@@ -721,6 +728,7 @@
                 <includes>
                   <include>io.netty:*</include>
                   <include>com.google.protobuf:protobuf-java</include>
+                  <include>org.pcollections:pcollections</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -792,6 +800,10 @@
                 <relocation>
                   <pattern>com.google.protobuf</pattern>
                   <shadedPattern>${client.shaded}.com.google.protobuf</shadedPattern>
+                </relocation>
+                <relocation>
+                  <pattern>org.pcollections</pattern>
+                  <shadedPattern>${client.shaded}.org.pcollections</shadedPattern>
                 </relocation>
                 <!-- The server's artifact has the same messages for another protobuf-java, and programs
                      may have both artifacts. -->

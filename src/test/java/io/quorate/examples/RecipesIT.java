@@ -12,16 +12,21 @@ import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.codec.Codec;
 import io.quorate.client.recipe.Barrier;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.DistributedReadWriteLock;
 import io.quorate.client.recipe.DistributedSemaphore;
 import io.quorate.client.recipe.Election;
+import io.quorate.client.recipe.Job;
 import io.quorate.client.recipe.LeaderLatch;
 import io.quorate.client.recipe.Mutex;
 import io.quorate.client.recipe.Registration;
+import io.quorate.client.recipe.Session;
 import io.quorate.client.recipe.Stm;
 import io.quorate.client.recipe.Stm.Done;
+import io.quorate.client.recipe.TypedCache;
+import io.quorate.client.recipe.WorkQueue;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.SingleServerFixture;
 import io.quorate.testkit.Stages;
@@ -185,5 +190,37 @@ class RecipesIT extends SingleServerFixture {
     assertThat(Stages.get(first).valueText()).isEqualTo("of all");
     Stages.get(barrier.await());
     assertThat(Stages.get(barrier.release())).isFalse();
+  }
+
+  @Test
+  void sharesASession() {
+    try (Session session = Session.of(client, Duration.ofSeconds(10));
+        Mutex.Held held = Mutex.of(session, "shards/7").acquireBlocking()) {
+      Put owner = Put.of("owners/7", "alice").withLease(held.lease().id());
+      client.blocking().txn(Txn.when(held.guard()).then(owner));
+    }
+    assertThat(Stages.get(client.count(Interval.prefix("shards/")))).isZero();
+  }
+
+  @Test
+  void cachesTypedValues() {
+    TypedCache<Long> limits = BlockingClient.await(TypedCache.open(client, "limits/", Codec.LONG));
+    limits.onChange(
+        change -> System.out.println(change.previous() + " became " + change.current()));
+    long limit = limits.get("limits/orders").orElse(100L);
+    limits.close();
+    assertThat(limit).isEqualTo(100);
+  }
+
+  @Test
+  void takesAJob() {
+    try (Session session = Session.of(client, Duration.ofSeconds(10))) {
+      WorkQueue<String> queue = WorkQueue.of(session, "mail", Codec.TEXT);
+      BlockingClient.await(queue.offer("welcome alice"));
+      try (Job<String> job = queue.takeBlocking()) {
+        BlockingClient.await(job.ack(Txn.when().then(Put.of("sent/" + job.id(), job.value()))));
+      }
+    }
+    assertThat(Stages.get(client.count(Interval.prefix("sent/")))).isOne();
   }
 }

@@ -69,7 +69,7 @@ public final class Timers {
   }
 
   /** Runs {@code work}, which must not block, after {@code delay}. */
-  static void schedule(Duration delay, Runnable work) {
+  public static void schedule(Duration delay, Runnable work) {
     schedule(delay, CALLBACKS, work);
   }
 

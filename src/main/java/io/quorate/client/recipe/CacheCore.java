@@ -4,28 +4,67 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Change;
 import io.quorate.client.KeyValue;
 import io.quorate.client.WatchSignal;
-import io.quorate.client.recipe.Cache.Snapshot;
+import io.quorate.client.codec.CodecException;
 import io.quorate.client.recipe.Cache.Standing;
-import java.util.Collections;
-import java.util.Optional;
-import java.util.TreeMap;
+import io.quorate.client.recipe.CacheChanges.Step;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * The content of a cache, as a pure function of the signals of its watch. It always shows one
  * complete revision: a list is collected separately, and replaces the keys when it is complete.
  *
- * <p>A snapshot shares the map, and the first change after it copies the map. Not thread-safe.
+ * <p>The maps are immutable, and share what a change leaves alone. Not thread-safe.
  */
-final class CacheCore {
-  private TreeMap<Bytes, KeyValue> keys = new TreeMap<>();
-  private @Nullable TreeMap<Bytes, KeyValue> pendingList;
+final class CacheCore<V> {
+  private static final System.Logger LOG = System.getLogger("io.quorate.client");
+
+  /** The cache at one moment. */
+  record Content<V>(
+      long revision,
+      SortedMap<Bytes, V> values,
+      SortedMap<Bytes, CodecException> malformed,
+      Standing standing) {}
+
+  /** The keys as they are stored, their last good values, and why the present ones are not good. */
+  private record Keys<V>(
+      TreePMap<Bytes, KeyValue> stored,
+      TreePMap<Bytes, V> values,
+      TreePMap<Bytes, CodecException> malformed) {
+    Keys() {
+      this(TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+    }
+
+    Keys<V> plus(KeyValue kv, @Nullable V value, @Nullable CodecException why) {
+      Bytes key = kv.key();
+      return new Keys<>(
+          stored.plus(key, kv),
+          value == null ? values : values.plus(key, value),
+          why == null ? malformed.minus(key) : malformed.plus(key, why));
+    }
+
+    Keys<V> minus(Bytes key) {
+      return new Keys<>(stored.minus(key), values.minus(key), malformed.minus(key));
+    }
+  }
+
+  private final Function<KeyValue, V> decoder;
+  private Keys<V> keys = new Keys<>();
+  private Keys<V> pendingList = new Keys<>();
   private long revision;
-  private boolean isShared;
   private boolean isListing = true;
   private boolean isInterrupted;
   private boolean isOfFormerStore;
   private boolean isEnded;
+
+  CacheCore(Function<KeyValue, V> decoder) {
+    this.decoder = decoder;
+  }
 
   /** Whether a complete list has arrived. */
   boolean isListed() {
@@ -55,30 +94,23 @@ final class CacheCore {
     return standing() != before;
   }
 
-  Optional<KeyValue> get(Bytes key) {
-    return Optional.ofNullable(keys.get(key));
-  }
-
-  Snapshot snapshot() {
-    isShared = true;
-    return new Snapshot(revision, Collections.unmodifiableSortedMap(keys), standing());
+  Content<V> content() {
+    return new Content<>(revision, keys.values(), keys.malformed(), standing());
   }
 
   /** Applies a signal; returns whether the keys or the state changed. */
-  boolean accept(WatchSignal signal) {
+  boolean accept(WatchSignal signal, Consumer<Step<V>> onStep) {
     return switch (signal) {
-      case WatchSignal.Listing listing -> list(listing);
+      case WatchSignal.Listing listing -> list(listing, onStep);
       case WatchSignal.Resync resync -> {
         isListing = true;
         isOfFormerStore |= resync.compactedRevision() == 0;
         yield true;
       }
       case WatchSignal.Changes changes -> {
-        if (isShared) {
-          keys = new TreeMap<>(keys);
-          isShared = false;
-        }
-        changes.changes().forEach(this::apply);
+        List<CacheChange<V>> applied = new ArrayList<>();
+        changes.changes().forEach(change -> apply(change, applied));
+        onStep.accept(new Step<>(keys.values(), applied));
         revision = changes.revision();
         yield true;
       }
@@ -89,29 +121,41 @@ final class CacheCore {
     };
   }
 
-  private void apply(Change change) {
-    if (change.isDelete()) {
-      keys.remove(change.key());
-    } else {
-      keys.put(change.key(), change.kv());
+  private void apply(Change change, List<CacheChange<V>> applied) {
+    Bytes key = change.key();
+    V previous = keys.values().get(key);
+    keys = change.isDelete() ? keys.minus(key) : plus(keys, change.kv());
+    if (change.isDelete() ? previous != null : !keys.malformed().containsKey(key)) {
+      applied.add(CacheChange.of(key, previous, keys.values().get(key)));
     }
   }
 
-  private boolean list(WatchSignal.Listing listing) {
-    TreeMap<Bytes, KeyValue> list = pendingList;
-    if (list == null || listing.isFirst()) {
-      list = new TreeMap<>();
-      pendingList = list;
+  private Keys<V> plus(Keys<V> others, KeyValue kv) {
+    V known = keys.values().get(kv.key());
+    if (kv.equals(keys.stored().get(kv.key()))) {
+      return others.plus(kv, known, keys.malformed().get(kv.key()));
+    }
+    try {
+      return others.plus(kv, decoder.apply(kv), null);
+    } catch (CodecException e) {
+      LOG.log(System.Logger.Level.WARNING, "a cache ignores the value of key " + kv.key(), e);
+      return others.plus(kv, known, e);
+    }
+  }
+
+  private boolean list(WatchSignal.Listing listing, Consumer<Step<V>> onStep) {
+    if (listing.isFirst()) {
+      pendingList = new Keys<>();
     }
     for (KeyValue kv : listing.kvs()) {
-      list.put(kv.key(), kv);
+      pendingList = plus(pendingList, kv);
     }
     if (!listing.isLast()) {
       return false;
     }
-    keys = list;
-    pendingList = null;
-    isShared = false;
+    keys = pendingList;
+    pendingList = new Keys<>();
+    onStep.accept(new Step<>(keys.values(), null));
     revision = listing.revision();
     isListing = false;
     isInterrupted = false;
@@ -121,7 +165,7 @@ final class CacheCore {
 
   /** The watch has ended. */
   void end() {
-    pendingList = null;
+    pendingList = new Keys<>();
     isEnded = true;
   }
 }

@@ -20,24 +20,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that this program has written with a lease of its own, until the lease is lost or the key
+ * A key that this program has written with a share of a lease, until the lease is lost or the key
  * is gone. The claim watches its key, because a deletion leaves the lease alive.
  */
 final class Claim {
   private final Client client;
   private final Bytes key;
   private final long fence;
-  private final Lease lease;
+  private final LeaseShare share;
   private final Predicate<KeyValue> isOwn;
   private final ClientFuture<LeaseState.Lost> lost = new ClientFuture<>();
   private final AtomicInteger failures = new AtomicInteger();
   private volatile @Nullable Throwable refusal;
 
-  private Claim(Client client, Bytes key, long fence, Lease lease, Predicate<KeyValue> isOwn) {
+  private Claim(Client client, Bytes key, long fence, LeaseShare share, Predicate<KeyValue> isOwn) {
     this.client = client;
     this.key = key;
     this.fence = fence;
-    this.lease = lease;
+    this.share = share;
     this.isOwn = isOwn;
   }
 
@@ -45,13 +45,18 @@ final class Claim {
    * Claims a key that existed at {@code revision}.
    *
    * @param fence the create revision of the key
-   * @param lease the lease of the key; no other key uses it
+   * @param share the share through which the key was written
    * @param isOwn whether the claim goes on after the key was written again
    */
   static Claim watch(
-      Client client, Bytes key, long fence, Lease lease, long revision, Predicate<KeyValue> isOwn) {
-    Claim claim = new Claim(client, key, fence, lease, isOwn);
-    lease.lost().thenAccept(claim.lost::complete);
+      Client client,
+      Bytes key,
+      long fence,
+      LeaseShare share,
+      long revision,
+      Predicate<KeyValue> isOwn) {
+    Claim claim = new Claim(client, key, fence, share, isOwn);
+    share.lost().thenAccept(claim.lost::complete);
     claim.follow(Watch.of(key).at(revision + 1));
     return claim;
   }
@@ -66,7 +71,7 @@ final class Claim {
   }
 
   Lease lease() {
-    return lease;
+    return share.lease();
   }
 
   /** True in a transaction as long as the key exists. */
@@ -75,7 +80,7 @@ final class Claim {
   }
 
   boolean isHeld() {
-    return !lost.isDone() && lease.isHeld();
+    return !lost.isDone() && share.isHeld();
   }
 
   /** Completes when the claim ends. Never fails. */
@@ -98,7 +103,7 @@ final class Claim {
 
   /** Deletes the key. If no member can be reached, the lease expires without keep-alives. */
   CompletionStage<Void> release() {
-    return lease.revoke();
+    return share.release();
   }
 
   /** Ends the claim because its key is gone. */
@@ -143,7 +148,7 @@ final class Claim {
       refusal = why;
       String text = "cannot watch key " + key + ": " + why.getMessage();
       lost.complete(new LeaseState.Lost(Reason.UNRENEWED, text));
-      lease.abandon();
+      share.abandon();
     }
   }
 }

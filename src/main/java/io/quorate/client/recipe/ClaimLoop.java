@@ -1,30 +1,24 @@
 package io.quorate.client.recipe;
 
-import io.quorate.client.Client;
 import io.quorate.client.ClientException;
-import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.flow.Attempts;
 import io.quorate.client.wire.ClientFuture;
-import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a claim again whenever it is lost: the loop of {@link Registration} and {@link
- * LeaderLatch}. Each round revokes the lease of the previous one, which would otherwise keep its
- * key for another time to live after an outage, and which fences its writes in flight. Then it
- * grants a lease, makes the claim and waits for its loss.
+ * LeaderLatch}. Each round releases the share of the previous one, which would otherwise keep its
+ * key after an outage, and which takes care of its writes in flight. Then it gets a new share,
+ * makes the claim and waits for its loss.
  *
  * <p>The loop ends when it is closed, or at a failure that {@link Retries} cannot cure. Its state
  * and that of its {@link Owner} change only in tasks of one {@link SerialExecutor}.
@@ -33,15 +27,12 @@ final class ClaimLoop {
   /** The most stages that may wait for the claim at a time. */
   static final int WAITERS_MAX = 1_024;
 
-  /** The longest time that {@link #close} blocks. */
-  static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
-
   private static final System.Logger LOG = System.getLogger("io.quorate.client");
 
   /** The recipe that a loop serves. Gains and losses alternate. */
   interface Owner {
-    /** Makes the claim. Everything that it starts must end when {@code lease} is lost. */
-    CompletionStage<Claim> claim(Lease lease);
+    /** Makes the claim. Everything that it starts must end when {@code share} is lost. */
+    CompletionStage<Claim> claim(LeaseShare share);
 
     void onGained(Claim claim);
 
@@ -54,9 +45,8 @@ final class ClaimLoop {
     }
   }
 
-  private final Client client;
+  private final Session session;
   private final String what;
-  private final Duration ttl;
   private final Owner owner;
   private final SerialExecutor serial = new SerialExecutor();
   private final ClientFuture<Void> ended = new ClientFuture<>();
@@ -64,20 +54,20 @@ final class ClaimLoop {
   private volatile boolean isClosing;
   private volatile @Nullable Claim claim;
   private @Nullable Throwable end;
-  private @Nullable Lease lease;
+  private @Nullable LeaseShare share;
   private int failures;
 
   /** {@code what} names the recipe in messages. */
-  ClaimLoop(Client client, String what, Duration ttl, Owner owner) {
-    this.client = client;
+  ClaimLoop(Session session, String what, Owner owner) {
+    this.session = session;
     this.what = what;
-    this.ttl = ContenderQueue.checkTtl(ttl);
     this.owner = owner;
   }
 
   void start() {
     // A first call on the thread of the caller throws if the client rejects the time to live.
-    CompletionStage<Lease> first = client.lease(ttl);
+    CompletionStage<LeaseShare> first = session.share();
+    session.adopt(this);
     execute(() -> claimWith(first));
   }
 
@@ -95,27 +85,27 @@ final class ClaimLoop {
     if (end != null) {
       return;
     }
-    Lease previous = lease;
+    LeaseShare previous = share;
     if (previous == null) {
-      claimWith(client.lease(ttl));
+      claimWith(session.share());
     } else {
       after(
-          previous.revoke(),
-          revoked -> {
-            lease = null;
+          previous.release(),
+          released -> {
+            share = null;
             beginRound();
           });
     }
   }
 
-  private void claimWith(CompletionStage<Lease> grant) {
+  private void claimWith(CompletionStage<LeaseShare> grant) {
     after(
         grant,
         granted -> {
           if (end != null) {
-            granted.revoke();
+            granted.release();
           } else {
-            lease = granted;
+            share = granted;
             after(owner.claim(granted), this::onClaimed);
           }
         });
@@ -183,9 +173,9 @@ final class ClaimLoop {
     isClosing = true;
     end = why;
     drop(new LeaseState.Lost(LeaseState.Reason.RELEASED, what + " has ended"));
-    Lease last = lease;
+    LeaseShare last = share;
     CompletionStage<Void> revoked =
-        last == null ? CompletableFuture.completedFuture(null) : last.revoke();
+        last == null ? CompletableFuture.completedFuture(null) : last.release();
     List.copyOf(waiters).forEach(waiter -> waiter.future().completeExceptionally(why));
     return revoked;
   }
@@ -245,18 +235,11 @@ final class ClaimLoop {
     }
   }
 
-  /** Waits for {@link #closeAsync} where it may, since closing the client next would abort it. */
+  /** Waits for {@link #closeAsync}, unless the caller is a task. */
   void close() {
-    CompletableFuture<Void> deleted = closeAsync().toCompletableFuture();
-    if (serial.isCurrent()) {
-      return;
-    }
-    try {
-      deleted.get(CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException | IllegalStateException e) {
-      // No member has responded, or this is an I/O thread. The lease expires at the latest.
+    CompletionStage<Void> deleted = closeAsync();
+    if (!serial.isCurrent()) {
+      Endings.await(deleted);
     }
   }
 }

@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
@@ -18,7 +17,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,28 +35,37 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of the result
  */
 final class Contender<T> {
+  private static final System.Logger LOG = System.getLogger("io.quorate.client");
+
   private final ContenderQueue queue;
   private final Bytes value;
   private final boolean isBlocking;
   private final Function<Optional<Claim>, T> mapper;
+  private final Consumer<KeyValue> onBlocked;
   private final RecipeFuture<T> result = new RecipeFuture<>(() -> {});
   private volatile @Nullable T handedOver;
   private volatile @Nullable CompletableFuture<Void> deletion;
   private volatile boolean isLeaving;
   private int failures;
+  private boolean isBehindForeignKey;
 
   /** A blocking contender waits for its turn; any other leaves if it would have to wait. */
   Contender(
-      ContenderQueue queue, Bytes value, boolean isBlocking, Function<Optional<Claim>, T> mapper) {
+      ContenderQueue queue,
+      Bytes value,
+      boolean isBlocking,
+      Function<Optional<Claim>, T> mapper,
+      Consumer<KeyValue> onBlocked) {
     this.queue = queue;
     this.value = value;
     this.isBlocking = isBlocking;
     this.mapper = mapper;
+    this.onBlocked = onBlocked;
   }
 
-  /** Starts when {@code lease} is granted, and revokes it unless the result holds the claim. */
-  RecipeFuture<T> start(CompletionStage<Lease> lease) {
-    lease.whenComplete((granted, failure) -> {
+  /** Starts when {@code share} is granted, and releases it unless the result holds the claim. */
+  RecipeFuture<T> start(CompletionStage<LeaseShare> share) {
+    share.whenComplete((granted, failure) -> {
       if (failure != null) {
         fail(failure);
       } else {
@@ -66,36 +76,38 @@ final class Contender<T> {
   }
 
   @SuppressWarnings("ReferenceEquality")
-  private void onGranted(Lease granted) {
+  private void onGranted(LeaseShare granted) {
     // The caller may end the future in any way, for example with orTimeout or completeOnTimeout.
     var _ =
         result.whenComplete((done, failure) -> {
           stopWaiting();
           if (done == null || done != handedOver) {
             // If no member can be reached, the lease expires without keep-alives.
-            granted.revoke();
+            granted.release();
           }
         });
     granted.lost().thenAccept(how -> fail(new RecipeException.Lost(how)));
     createKey(granted);
   }
 
-  /** Sends {@code txn} in its turn, unless the attempt has ended by then. */
-  private void scan(Txn txn, BiConsumer<TxnResult, Throwable> onEnd) {
-    queue
-        .scans()
-        .submit(
-            txn.isRead(),
-            () -> result.isDone() ? result : queue.client().txn(txn).whenComplete(onEnd));
+  /** Makes {@code call} in its turn, unless the attempt has ended by then. */
+  private void scan(
+      boolean isRead,
+      Supplier<CompletionStage<TxnResult>> call,
+      BiConsumer<TxnResult, Throwable> onEnd) {
+    queue.scans().submit(isRead, () -> result.isDone() ? result : call.get().whenComplete(onEnd));
   }
 
-  private void createKey(Lease granted) {
-    Bytes key = queue.key(granted.id());
-    scan(
+  private void createKey(LeaseShare granted) {
+    Bytes key = queue.key(granted);
+    Txn create =
         queue
             .whenMayJoin(key, isBlocking)
-            .then(Put.of(key, value).withLease(granted.id()), queue.readFirst())
-            .otherwise(Range.of(key), queue.readFirst()),
+            .then(Put.of(key, value).withLease(granted.lease().id()), queue.readFirst())
+            .otherwise(Range.of(key), queue.readFirst());
+    scan(
+        false,
+        () -> granted.write(key, create),
         (response, failure) -> {
           if (failure != null) {
             retry(failure, () -> createKey(granted));
@@ -108,7 +120,7 @@ final class Contender<T> {
   }
 
   /** An earlier attempt has created the key, or a contender that does not wait has rivals. */
-  private void onNotCreated(Lease granted, TxnResult response) {
+  private void onNotCreated(LeaseShare granted, TxnResult response) {
     Optional<KeyValue> existing = response.range(0).first();
     if (existing.isPresent()) {
       onQueued(existing.get().key(), existing.get().createRevision(), granted, response);
@@ -120,13 +132,31 @@ final class Contender<T> {
   }
 
   /** The key exists; {@code response} contains the first of its rivals. */
-  private void onQueued(Bytes key, long fence, Lease granted, TxnResult response) {
+  private void onQueued(Bytes key, long fence, LeaseShare granted, TxnResult response) {
     Claim claim = Claim.watch(queue.client(), key, fence, granted, response.revision(), kv -> true);
     claim.lost().thenRun(() -> fail(claim.failure()));
-    if (response.range(1).first().filter(kv -> kv.createRevision() < fence).isEmpty()) {
+    Optional<KeyValue> first = response.range(1).first().filter(kv -> kv.createRevision() < fence);
+    if (first.isEmpty()) {
       acquire(claim);
     } else {
+      noteBlocker(first.get());
       findPredecessors(claim);
+    }
+  }
+
+  /** A key without a lease is no contender, so it explains the wait better than any later one. */
+  private void noteBlocker(KeyValue blocker) {
+    if (isBehindForeignKey) {
+      return;
+    }
+    onBlocked.accept(blocker);
+    isBehindForeignKey = blocker.lease() == 0;
+    if (isBehindForeignKey) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "lock or election {0} is blocked by {1}; store no data under its name",
+          queue.name(),
+          RecipeException.describe(blocker));
     }
   }
 
@@ -149,7 +179,8 @@ final class Contender<T> {
    */
   private void findPredecessors(Claim claim) {
     scan(
-        queue.readPredecessors(claim),
+        true,
+        () -> queue.client().txn(queue.readPredecessors(claim)),
         (response, failure) -> {
           if (failure != null) {
             retry(failure, () -> findPredecessors(claim));
@@ -169,6 +200,7 @@ final class Contender<T> {
     } else if (blockers.isEmpty()) {
       acquire(claim);
     } else if (isBlocking) {
+      noteBlocker(blockers.getFirst());
       awaitDeletion(blockers, response.revision(), claim);
     } else {
       leave(claim, () -> result.complete(mapper.apply(Optional.empty())));

@@ -5,7 +5,6 @@ import io.quorate.client.Client;
 import io.quorate.client.Compare;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Lease;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
@@ -14,8 +13,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The queue of contenders for a lock or an election: one key for each, below one prefix, ordered by
@@ -27,8 +28,8 @@ import java.util.function.Function;
  * <p>Shared locks differ in their {@link Rule}. No key can be created before an existing one, so a
  * contender that was admitted stays so.
  *
- * <p>Each contender has its own lease, so it can withdraw at any moment: revoking the lease deletes
- * the key, and makes the members refuse a write of the key that is still in flight.
+ * <p>In a shared {@link Session}, a number follows the lease id, so that each contender has a key
+ * of its own. A contender withdraws by releasing its {@link LeaseShare}.
  */
 final class ContenderQueue {
   /** Begins the last part of a reader's key. It sorts after the hexadecimal keys of writers. */
@@ -53,38 +54,37 @@ final class ContenderQueue {
     }
   }
 
-  private final Client client;
+  private final Session session;
   private final String name;
-  private final Duration ttl;
   private final Rule rule;
 
-  ContenderQueue(Client client, String name, Duration ttl) {
-    this(client, name, ttl, new Rule.Exclusive());
+  ContenderQueue(Session session, String name) {
+    this(session, name, new Rule.Exclusive());
   }
 
-  ContenderQueue(Client client, String name, Duration ttl, Rule rule) {
-    if (name.isEmpty()) {
-      throw new IllegalArgumentException("the name must not be empty");
-    }
-    this.client = client;
-    this.name = name;
-    this.ttl = checkTtl(ttl);
+  ContenderQueue(Session session, String name, Rule rule) {
+    this.session = session;
+    this.name = checkName(name);
     this.rule = rule;
   }
 
-  static Duration checkTtl(Duration ttl) {
-    if (ttl.isNegative() || ttl.isZero()) {
-      throw new IllegalArgumentException("the TTL of a lease must be positive, not " + ttl);
+  static String checkName(String name) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("the name must not be empty");
     }
-    return ttl;
+    return name;
   }
 
   Client client() {
-    return client;
+    return session.client();
+  }
+
+  String name() {
+    return name;
   }
 
   QueueScans scans() {
-    return new QueueScans(client, name);
+    return new QueueScans(client(), name);
   }
 
   /** The keys for which a contender may have to wait: its rivals. */
@@ -94,10 +94,10 @@ final class ContenderQueue {
         : Interval.prefix(name + "/");
   }
 
-  /** The key of the contender with this lease. */
-  Bytes key(long lease) {
+  /** The key of the contender with this share. */
+  Bytes key(LeaseShare share) {
     String kind = rule instanceof Rule.Reader ? READER : "";
-    return Bytes.utf8(name + "/" + kind + Long.toHexString(lease));
+    return Bytes.utf8(name + "/" + kind + share.id());
   }
 
   /** The value of a contender for a lock. */
@@ -127,7 +127,7 @@ final class ContenderQueue {
             .within(new Range.Bounds(0, 0, 0, claim.fence() - 1));
     return rule instanceof Rule.Counted counted
         ? Txn.when(claim.guard()).then(before.limit(counted.permits()), readFirst())
-        : Txn.when(claim.guard()).then(before.limit(1).only(Range.Parts.KEYS));
+        : Txn.when(claim.guard()).then(before.limit(1));
   }
 
   /** The keys of which one must be deleted before the contender is admitted; empty if it is. */
@@ -157,13 +157,22 @@ final class ContenderQueue {
 
   /** Joins the queue with {@code value}, and waits until the contender is admitted. */
   <T> RecipeFuture<T> join(Bytes value, Function<Claim, T> mapper) {
-    return join(client.lease(ttl), value, mapper);
+    return join(session.share(), value, mapper, _ -> {});
   }
 
-  /** As {@link #join(Bytes, Function)}, with a lease that nothing else uses. */
-  <T> RecipeFuture<T> join(CompletionStage<Lease> lease, Bytes value, Function<Claim, T> mapper) {
-    return new Contender<T>(this, value, true, claim -> mapper.apply(claim.orElseThrow()))
-        .start(lease);
+  /**
+   * As {@link #join(Bytes, Function)}, with a share that nothing else uses.
+   *
+   * @param onBlocked hears of each key that the contender waits for
+   */
+  <T> RecipeFuture<T> join(
+      CompletionStage<LeaseShare> share,
+      Bytes value,
+      Function<Claim, T> mapper,
+      Consumer<KeyValue> onBlocked) {
+    return new Contender<T>(
+            this, value, true, claim -> mapper.apply(claim.orElseThrow()), onBlocked)
+        .start(share);
   }
 
   /**
@@ -176,15 +185,23 @@ final class ContenderQueue {
   <T> RecipeFuture<T> joinWithin(
       Duration within, String what, Bytes value, Function<Claim, T> mapper, Consumer<T> release) {
     RecipeFuture<T> result = new RecipeFuture<>(() -> {});
+    AtomicReference<@Nullable KeyValue> blocker = new AtomicReference<>();
     Attempts<T> attempts =
-        Attempts.start(result, () -> join(value, mapper), Retries::isOutage, release);
+        Attempts.start(
+            result,
+            () -> join(session.share(), value, mapper, blocker::set),
+            Retries::isOutage,
+            release);
     return result.failAfter(
-        within, () -> attempts.explain(new RecipeException.TimedOut(what + " " + name, within)));
+        within,
+        () ->
+            attempts.explain(
+                new RecipeException.TimedOut(what + " " + name, within, blocker.get())));
   }
 
   /** Joins the queue if the contender is admitted at once; otherwise it withdraws. */
   <T> RecipeFuture<Optional<T>> tryJoin(Bytes value, Function<Claim, T> mapper) {
-    return new Contender<Optional<T>>(this, value, false, claim -> claim.map(mapper))
-        .start(client.lease(ttl));
+    return new Contender<Optional<T>>(this, value, false, claim -> claim.map(mapper), _ -> {})
+        .start(session.share());
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.ClientException;
 import io.quorate.client.LeaseState;
+import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.recipe.Mutex.Held;
 import java.time.Duration;
 import java.util.Objects;
@@ -16,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * requests: a {@link Mutex}, a {@link DistributedSemaphore}, or one side of a {@link
  * DistributedReadWriteLock}.
  *
- * <p>Each acquisition has its own key and lease, which the client watches and keeps alive. Failed
- * requests are retried as long as that lease is held. No lock is reentrant: two acquisitions by one
- * program count as those of two programs.
+ * <p>Each acquisition has its own key, which the client watches, and a lease: its own, or that of a
+ * {@link Session}. Failed requests are retried as long as that lease is held. No lock is reentrant:
+ * two acquisitions by one program count as those of two programs.
  */
 public class DistributedLock {
   private final ContenderQueue queue;
@@ -32,17 +33,9 @@ public class DistributedLock {
    * After a cancellation or failure the key is deleted; if no member can be reached, it expires
    * after the time to live.
    *
-   * <p>A lock that nobody receives stays held until the client is closed. That happens if only a
-   * dependent stage is cancelled, or if this stage completes just before its cancellation.
-   * <b>Reactor discards such a lock, even in {@code usingWhen}</b>, and the client cannot tell it
-   * from one in use. {@link #withLock(Function)} has no such gap:
-   *
-   * <pre>{@code
-   * Mono.fromCompletionStage(() -> lock.withLock(held -> work(held).toFuture()))
-   * }</pre>
-   *
-   * <p>Otherwise keep this stage, and follow its cancellation with {@code
-   * stage.thenAccept(Held::release)}.
+   * <p>This stage may complete just before its cancellation, and then the lock must be released.
+   * Where results can be discarded, as in Reactor, use {@link #acquisition} or {@link
+   * #withLock(Function)}.
    *
    * @return fails with {@link RecipeException.Lost} if the lease is lost or the key is deleted
    *     meanwhile, and with {@link io.quorate.client.ClientException} if a member refuses, or none
@@ -62,9 +55,25 @@ public class DistributedLock {
     return queue.joinWithin(within, "acquiring lock", queue.lockValue(), Held::new, Held::release);
   }
 
+  /** As {@link #acquire()}, but waits as {@link BlockingClient#await} does. */
+  public final Held acquireBlocking() {
+    return BlockingClient.await(acquire());
+  }
+
+  /** As {@link #acquire(Duration)}, but waits as {@link BlockingClient#await} does. */
+  public final Held acquireBlocking(Duration within) {
+    return BlockingClient.await(acquire(within));
+  }
+
+  /** As {@link #acquire(Duration)}, in a form that can be released at any moment. */
+  public final Acquisition<Held> acquisition(Duration within) {
+    Objects.requireNonNull(within, "within");
+    return Acquisition.of(() -> acquire(within), Held::release);
+  }
+
   /**
    * Acquires the lock if that needs no waiting for its holders or for earlier requests. Fails as
-   * {@link #acquire()}, whose warning about cancellation and Reactor applies too.
+   * {@link #acquire()}.
    */
   public final CompletionStage<Optional<Held>> tryAcquire() {
     return queue.tryJoin(queue.lockValue(), Held::new);

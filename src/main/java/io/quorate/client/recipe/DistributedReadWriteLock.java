@@ -29,10 +29,14 @@ public final class DistributedReadWriteLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static DistributedReadWriteLock of(Client client, String name, Duration ttl) {
+    return of(Session.perClaim(client, ttl), name);
+  }
+
+  /** The lock with this name, which is held with the lease of {@code session}. */
+  public static DistributedReadWriteLock of(Session session, String name) {
     return new DistributedReadWriteLock(
-        new DistributedLock(
-            new ContenderQueue(client, name, ttl, new ContenderQueue.Rule.Reader())),
-        Mutex.of(client, name, ttl));
+        new DistributedLock(new ContenderQueue(session, name, new ContenderQueue.Rule.Reader())),
+        Mutex.of(session, name));
   }
 
   /** The shared side. The key of a reader is the name, {@code /read-} and its lease id. */

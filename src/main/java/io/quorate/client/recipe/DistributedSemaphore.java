@@ -32,11 +32,16 @@ public final class DistributedSemaphore extends DistributedLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static DistributedSemaphore of(Client client, String name, int permits, Duration ttl) {
+    return of(Session.perClaim(client, ttl), name, permits);
+  }
+
+  /** The semaphore with this name, whose permits are held with the lease of {@code session}. */
+  public static DistributedSemaphore of(Session session, String name, int permits) {
     if (permits < 1 || permits > PERMITS_MAX) {
       throw new IllegalArgumentException(
           "a semaphore has from 1 to " + PERMITS_MAX + " permits, not " + permits);
     }
     return new DistributedSemaphore(
-        new ContenderQueue(client, name, ttl, new ContenderQueue.Rule.Counted(permits)));
+        new ContenderQueue(session, name, new ContenderQueue.Rule.Counted(permits)));
   }
 }

@@ -8,6 +8,7 @@ import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.Txn;
 import io.quorate.client.Watch;
+import io.quorate.client.blocking.BlockingClient;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,8 +37,15 @@ public final class Election {
    * @param fence the create revision of the key, a fencing token: a later leader has a greater one
    */
   public record Leader(Bytes key, Bytes value, long revision, long fence) {
+    static final Leader NONE = new Leader(Bytes.EMPTY, Bytes.EMPTY, 0, 0);
+
     static Leader of(KeyValue kv) {
       return new Leader(kv.key(), kv.value(), kv.modRevision(), kv.createRevision());
+    }
+
+    /** Whether this stands for no leader; see {@link Election#observe()}. */
+    public boolean isVacant() {
+      return key.isEmpty();
     }
 
     /** The value as UTF-8 text. */
@@ -57,13 +65,17 @@ public final class Election {
    * @param ttl how long a dead leader or candidate keeps its place; rounded up to seconds
    */
   public static Election of(Client client, String name, Duration ttl) {
-    return new Election(new ContenderQueue(client, name, ttl));
+    return of(Session.perClaim(client, ttl), name);
+  }
+
+  /** The election with this name, whose candidates use the lease of {@code session}. */
+  public static Election of(Session session, String name) {
+    return new Election(new ContenderQueue(session, name));
   }
 
   /**
-   * Becomes a candidate, and waits until it leads. Cancel the stage to withdraw. A leadership that
-   * arrives with the cancellation stays held, and Reactor discards it; see {@link
-   * DistributedLock#acquire()}.
+   * Becomes a candidate, and waits until it leads. Cancel the stage to withdraw. Where results can
+   * be discarded, as in Reactor, use an {@link Acquisition}.
    *
    * @param value the value to publish as leader
    * @return fails as {@link Mutex#acquire()} does
@@ -93,6 +105,11 @@ public final class Election {
         Leadership::resign);
   }
 
+  /** As {@link #campaign(String)}, but waits as {@link BlockingClient#await} does. */
+  public Leadership campaignBlocking(String value) {
+    return BlockingClient.await(campaign(value));
+  }
+
   /** Reads the current leader; empty if there is none. */
   public CompletionStage<Optional<Leader>> leader() {
     return RecipeFuture.of(
@@ -102,9 +119,9 @@ public final class Election {
   /**
    * Publishes the current leader, and then each new leader and each new value, once and in order,
    * even if members or connections fail. If changes are compacted, it continues with the leader at
-   * that time. It does not report that there is no leader. It ends only when a member refuses the
-   * watch or the client is closed, with a {@link io.quorate.client.ClientException}. Each
-   * subscriber has its own watch, which is read on demand.
+   * that time. If a leader has no successor, a {@linkplain Leader#isVacant vacancy} follows it. It
+   * ends only when a member refuses the watch or the client is closed, with a {@link
+   * io.quorate.client.ClientException}. Each subscriber has its own watch, which is read on demand.
    */
   public Publisher<Leader> observe() {
     return subscriber ->
@@ -112,7 +129,7 @@ public final class Election {
   }
 
   /** The leadership of a candidate, valid until it is lost. */
-  public static final class Leadership {
+  public static final class Leadership implements AutoCloseable {
     private final Client client;
     private final Claim claim;
 
@@ -175,6 +192,12 @@ public final class Election {
     /** Resigns; as {@link Mutex.Held#release()}. */
     public CompletionStage<Void> resign() {
       return claim.release();
+    }
+
+    /** Resigns, and waits for that as {@link Session#close()} does. */
+    @Override
+    public void close() {
+      Endings.await(resign());
     }
   }
 }

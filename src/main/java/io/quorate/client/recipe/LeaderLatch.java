@@ -2,7 +2,6 @@ package io.quorate.client.recipe;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
-import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.recipe.Election.Leadership;
 import java.time.Duration;
@@ -65,14 +64,29 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public static LeaderLatch start(
       Client client, String name, Bytes value, Duration ttl, Listener listener) {
+    return start(Session.perClaim(client, ttl), name, value, listener);
+  }
+
+  /** As {@link #start(Session, String, String, Listener)}, without a listener. */
+  public static LeaderLatch start(Session session, String name, String value) {
+    return start(session, name, value, NOBODY);
+  }
+
+  /** Becomes a candidate with the lease of {@code session}, until either is closed. */
+  public static LeaderLatch start(Session session, String name, String value, Listener listener) {
+    return start(session, name, Bytes.utf8(value), listener);
+  }
+
+  /** As {@link #start(Session, String, String, Listener)}, with any value. */
+  public static LeaderLatch start(Session session, String name, Bytes value, Listener listener) {
     Candidate candidate =
         new Candidate(
-            new ContenderQueue(client, name, ttl),
+            new ContenderQueue(session, name),
             Objects.requireNonNull(value, "value"),
             Objects.requireNonNull(listener, "listener"));
-    ClaimLoop loop = new ClaimLoop(client, "the candidacy in election " + name, ttl, candidate);
+    ClaimLoop loop = new ClaimLoop(session, "the candidacy in election " + name, candidate);
     loop.start();
-    return new LeaderLatch(client, loop);
+    return new LeaderLatch(session.client(), loop);
   }
 
   /** As {@link #start(Client, String, Bytes, Duration, Listener)}, with a value in UTF-8. */
@@ -136,8 +150,8 @@ public final class LeaderLatch implements AutoCloseable {
   private record Candidate(ContenderQueue queue, Bytes value, Listener listener)
       implements ClaimLoop.Owner {
     @Override
-    public CompletionStage<Claim> claim(Lease lease) {
-      return queue.join(CompletableFuture.completedFuture(lease), value, claim -> claim);
+    public CompletionStage<Claim> claim(LeaseShare share) {
+      return queue.join(CompletableFuture.completedFuture(share), value, claim -> claim, _ -> {});
     }
 
     @Override

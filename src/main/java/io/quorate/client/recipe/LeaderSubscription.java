@@ -12,7 +12,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow.Subscriber;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderSubscription extends PullSubscription<Leader> {
   private final Map<Bytes, KeyValue> candidates = new HashMap<>();
   private final Queue<Leader> leaders = new ArrayDeque<>();
-  private @Nullable Leader lastLeader;
+  private Leader lastLeader = Leader.NONE;
   private final CompletableFuture<Subscription> feed = new CompletableFuture<>();
   private boolean isRequested;
 
@@ -119,13 +118,14 @@ final class LeaderSubscription extends PullSubscription<Leader> {
 
   /** Queues the leader if the leader or its value has changed. */
   private void updateLeader() {
-    Optional<Leader> now =
+    Leader now =
         candidates.values().stream()
             .min(Comparator.comparingLong(KeyValue::createRevision))
-            .map(Leader::of);
-    if (now.isPresent() && !now.get().equals(lastLeader)) {
-      lastLeader = now.get();
-      leaders.add(now.get());
+            .map(Leader::of)
+            .orElse(Leader.NONE);
+    if (!now.equals(lastLeader)) {
+      lastLeader = now;
+      leaders.add(now);
     }
   }
 

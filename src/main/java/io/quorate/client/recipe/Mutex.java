@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Compare;
+import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,11 +31,16 @@ public final class Mutex extends DistributedLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static Mutex of(Client client, String name, Duration ttl) {
-    return new Mutex(new ContenderQueue(client, name, ttl));
+    return of(Session.perClaim(client, ttl), name);
+  }
+
+  /** The lock with this name, which is held with the lease of {@code session}. */
+  public static Mutex of(Session session, String name) {
+    return new Mutex(new ContenderQueue(session, name));
   }
 
   /** An acquired lock or permit, until it is released or lost. */
-  public static final class Held {
+  public static final class Held implements AutoCloseable {
     private final Claim claim;
 
     Held(Claim claim) {
@@ -52,6 +58,11 @@ public final class Mutex extends DistributedLock {
      */
     public long fence() {
       return claim.fence();
+    }
+
+    /** The lease of the key. In a shared {@link Session}, it outlasts the release of the lock. */
+    public Lease lease() {
+      return claim.lease();
     }
 
     /** True in a transaction as long as the lock is held. */
@@ -89,6 +100,12 @@ public final class Mutex extends DistributedLock {
      */
     public CompletionStage<Void> release() {
       return claim.release();
+    }
+
+    /** Releases the lock, and waits for that as {@link Session#close()} does. */
+    @Override
+    public void close() {
+      Endings.await(release());
     }
   }
 }

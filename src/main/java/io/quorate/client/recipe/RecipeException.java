@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why a recipe failed, if the reason is not a failed call. The subclass tells the caller how to
@@ -13,6 +14,13 @@ public abstract class RecipeException extends RuntimeException {
 
   RecipeException(String message) {
     super(message);
+  }
+
+  /** Names a key that a contender waits for. */
+  static String describe(KeyValue blocker) {
+    return "key "
+        + blocker.key()
+        + (blocker.lease() == 0 ? ", which has no lease and will not expire" : "");
   }
 
   /**
@@ -43,7 +51,15 @@ public abstract class RecipeException extends RuntimeException {
 
     /** {@code what} did not complete {@code within} that time. */
     public TimedOut(String what, Duration within) {
-      super(what + " timed out after " + within);
+      this(what, within, null);
+    }
+
+    TimedOut(String what, Duration within, @Nullable KeyValue blocker) {
+      super(
+          what
+              + " timed out after "
+              + within
+              + (blocker == null ? "" : ", behind " + describe(blocker)));
     }
   }
 

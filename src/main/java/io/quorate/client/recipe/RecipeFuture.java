@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The future of a recipe. Cancelling it also ends the work in flight. Like any future of the
@@ -39,6 +40,15 @@ final class RecipeFuture<T> extends ClientFuture<T> {
       }
     });
     return future;
+  }
+
+  /** Ends as another stage has, but without the exception in which that wraps its failure. */
+  void settle(T value, @Nullable Throwable failure) {
+    if (failure == null) {
+      complete(value);
+    } else {
+      completeExceptionally(ClientException.unwrap(failure));
+    }
   }
 
   /** {@link #orTimeout} ends the work, too. */

@@ -4,7 +4,6 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
@@ -21,9 +20,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key that exists while this program runs, like Curator's {@code PersistentNode}. It has a lease
- * of its own, and comes back by itself after a lost lease or a deletion. It outlasts an outage of
- * any length and a restore of the store, and ends only as {@link #ended()} describes.
+ * A key that exists while this program runs, like Curator's {@code PersistentNode}. It comes back
+ * by itself after a lost lease or a deletion. It outlasts an outage of any length and a restore of
+ * the store, and ends only as {@link #ended()} describes.
  *
  * <p>A new registration takes its key over, so a restarted program need not wait for its old lease.
  * A registration whose key was taken over by another lease waits until the key is free, so two of
@@ -43,11 +42,11 @@ public final class Registration implements AutoCloseable {
 
   private boolean hasRegistered;
 
-  private Registration(Client client, Bytes key, Bytes value, Duration ttl) {
-    this.client = client;
+  private Registration(Session session, Bytes key, Bytes value) {
+    this.client = session.client();
     this.key = key;
     this.wanted = new AtomicReference<>(new Value(1, Objects.requireNonNull(value, "value")));
-    this.loop = new ClaimLoop(client, "the registration of " + key, ttl, new ClaimOwner());
+    this.loop = new ClaimLoop(session, "the registration of " + key, new ClaimOwner());
   }
 
   /**
@@ -57,10 +56,23 @@ public final class Registration implements AutoCloseable {
    * @param ttl how long the key outlives this program; rounded up to seconds
    */
   public static Registration start(Client client, Bytes key, Bytes value, Duration ttl) {
+    return start(Session.perClaim(client, ttl), key, value);
+  }
+
+  /** As {@link #start(Session, Bytes, Bytes)}, with key and value in UTF-8. */
+  public static Registration start(Session session, String key, String value) {
+    return start(session, Bytes.utf8(key), Bytes.utf8(value));
+  }
+
+  /**
+   * Registers a key with the lease of {@code session}, until either is closed. A session can have
+   * only one registration of a key at a time.
+   */
+  public static Registration start(Session session, Bytes key, Bytes value) {
     if (key.isEmpty()) {
       throw new IllegalArgumentException("the key must not be empty");
     }
-    Registration registration = new Registration(client, key, value, ttl);
+    Registration registration = new Registration(session, key, value);
     registration.loop.start();
     return registration;
   }
@@ -138,8 +150,8 @@ public final class Registration implements AutoCloseable {
 
   private final class ClaimOwner implements ClaimLoop.Owner {
     @Override
-    public CompletionStage<Claim> claim(Lease lease) {
-      Writer next = new Writer(lease);
+    public CompletionStage<Claim> claim(LeaseShare share) {
+      Writer next = new Writer(share);
       writer = next;
       return next.start();
     }
@@ -158,7 +170,8 @@ public final class Registration implements AutoCloseable {
    * key, so that a request whose outcome was unknown cannot overwrite a later one.
    */
   private final class Writer {
-    private final Lease lease;
+    private final LeaseShare share;
+    private final long lease;
     private final CompletableFuture<Claim> claimed = new CompletableFuture<>();
     private @Nullable CompletableFuture<Void> change;
 
@@ -174,12 +187,13 @@ public final class Registration implements AutoCloseable {
     private boolean isWriting;
     private int failures;
 
-    Writer(Lease lease) {
-      this.lease = lease;
+    Writer(LeaseShare share) {
+      this.share = share;
+      this.lease = share.lease().id();
     }
 
     CompletionStage<Claim> start() {
-      lease.lost().thenAccept(how -> loop.execute(() -> onLeaseLost(how)));
+      share.lost().thenAccept(how -> loop.execute(() -> onLeaseLost(how)));
       create();
       return claimed;
     }
@@ -191,7 +205,7 @@ public final class Registration implements AutoCloseable {
       }
     }
 
-    /** A failure ends the round, and the next one begins by revoking the lease. */
+    /** A failure ends the round, and the next one begins by releasing the share. */
     private void create() {
       Txn when = hasRegistered ? Txn.when(hasLease(0)) : Txn.when();
       Value value = wanted();
@@ -208,8 +222,10 @@ public final class Registration implements AutoCloseable {
       } else if (response.succeeded()) {
         onStored(value, response.revision());
         long fence = response.range(1).kvs().get(0).createRevision();
-        claimed.complete(Claim.watch(client, key, fence, lease, revision, this::isOwn));
+        claimed.complete(Claim.watch(client, key, fence, share, revision, this::isOwn));
         refresh();
+      } else if (response.range(0).first().filter(kv -> kv.lease() == lease).isPresent()) {
+        claimed.completeExceptionally(Contender.keyLost("a late write has replaced key " + key));
       } else {
         awaitFreeKey(response.revision());
       }
@@ -217,7 +233,10 @@ public final class Registration implements AutoCloseable {
 
     private void awaitFreeKey(long since) {
       change =
-          ChangeWatch.await(client, Watch.of(key).at(since + 1), each -> each.kv().lease() == 0);
+          ChangeWatch.await(
+              client,
+              Watch.of(key).at(since + 1),
+              each -> each.kv().lease() == 0 || each.kv().lease() == lease);
       var _ =
           change.whenComplete((done, failure) -> {
             if (failure != null) {
@@ -230,7 +249,7 @@ public final class Registration implements AutoCloseable {
 
     /** Sees each later state of the key, on the thread of the watch. */
     private boolean isOwn(KeyValue kv) {
-      if (kv.lease() != lease.id()) {
+      if (kv.lease() != lease) {
         return false;
       }
       loop.execute(() -> {
@@ -244,11 +263,11 @@ public final class Registration implements AutoCloseable {
     void refresh() {
       Value value = wanted();
       boolean isStored = stored == value.number() && storedRevision == revision;
-      if (isStored || isWriting || stored == 0 || !lease.isHeld()) {
+      if (isStored || isWriting || stored == 0 || !share.isHeld()) {
         return;
       }
       isWriting = true;
-      write(Txn.when(hasLease(lease.id()), Compare.unchanged(key, revision)), value)
+      write(Txn.when(hasLease(lease), Compare.unchanged(key, revision)), value)
           .whenComplete(
               (response, failure) -> loop.execute(() -> onUpdated(value, response, failure)));
     }
@@ -267,7 +286,7 @@ public final class Registration implements AutoCloseable {
         onStored(value, response.revision());
         loop.wake();
       } else {
-        Optional<KeyValue> own = response.range(0).first().filter(kv -> kv.lease() == lease.id());
+        Optional<KeyValue> own = response.range(0).first().filter(kv -> kv.lease() == lease);
         if (own.isEmpty()) {
           claimed.join().onGone();
           return;
@@ -290,8 +309,9 @@ public final class Registration implements AutoCloseable {
 
     private CompletionStage<TxnResult> write(Txn when, Value value) {
       Range read = Range.of(key);
-      return client.txn(
-          when.then(Put.of(key, value.bytes()).withLease(lease.id()), read.only(Range.Parts.KEYS))
+      return share.write(
+          key,
+          when.then(Put.of(key, value.bytes()).withLease(lease), read.only(Range.Parts.KEYS))
               .otherwise(read));
     }
 

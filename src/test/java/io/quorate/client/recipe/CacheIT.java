@@ -14,6 +14,7 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.VirtualClock;
+import io.quorate.client.codec.Codec;
 import io.quorate.client.recipe.Cache.Snapshot;
 import io.quorate.client.recipe.Cache.Standing;
 import io.quorate.testkit.InterceptingProxy;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -182,5 +184,32 @@ class CacheIT extends SingleServerFixture {
     await().atMost(WITHIN).until(subscriber::isOver);
     assertThat(subscriber.failure()).hasMessageContaining("closed");
     assertThat(cache.snapshot().standing()).isEqualTo(Standing.ENDED);
+  }
+
+  @Test
+  void typedCacheKeepsTheLastGoodValue() {
+    Stages.get(client.put("typed/a", "1"));
+    try (TypedCache<Long> cache = Stages.get(TypedCache.open(client, "typed/", Codec.LONG))) {
+      List<String> changes = new CopyOnWriteArrayList<>();
+      cache.onChange(
+          change -> changes.add(change.previous().orElse(0L) + ">" + change.current().orElse(0L)));
+      Stages.get(cache.awaitRevision(Stages.get(client.put("typed/a", "x")).revision(), WITHIN));
+      assertThat(cache.get("typed/a")).contains(1L);
+      assertThat(cache.malformed()).containsOnlyKeys(Bytes.utf8("typed/a"));
+      Stages.get(client.put("typed/a", "2"));
+      Stages.get(client.delete("typed/a"));
+      await().atMost(WITHIN).until(() -> changes.size() == 3);
+      assertThat(changes).containsExactly("0>1", "1>2", "2>0");
+      assertThat(cache.malformed()).isEmpty();
+    }
+  }
+
+  @Test
+  void openFailsWithTheCauseWithoutAMember() {
+    try (Client lost = Client.at("127.0.0.1:1").callTimeout(Duration.ofMillis(300)).open()) {
+      assertThat(Stages.failure(Cache.open(lost, "a")))
+          .isInstanceOf(ClientException.Unavailable.class)
+          .hasMessageContaining("127.0.0.1:1");
+    }
   }
 }

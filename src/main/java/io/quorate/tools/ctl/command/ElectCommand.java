@@ -85,7 +85,13 @@ final class ElectCommand {
     var _ =
         Interruption.during(
             () -> {
-              Connection.forEach(election.observe(), leader -> print(session, connection, leader));
+              Connection.forEach(
+                  election.observe(),
+                  leader -> {
+                    if (!leader.isVacant()) {
+                      print(session, connection, leader);
+                    }
+                  });
               return election;
             },
             () -> Exit.SUCCESS);
