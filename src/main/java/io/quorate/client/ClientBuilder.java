@@ -307,6 +307,30 @@ public final class ClientBuilder {
   }
 
   /**
+   * As {@link #user(String, String)}, with a password that may change.
+   *
+   * @param password is asked for each login, on a thread that it may block
+   */
+  public ClientBuilder user(String name, Supplier<String> password) {
+    if (name.isEmpty()) {
+      throw new IllegalArgumentException("the name of the user must not be empty");
+    }
+    return with(settings.with(new Credentials(name, "", Optional.of(password)))).noting("user");
+  }
+
+  /**
+   * As {@link #token(String)}, with a token that may change.
+   *
+   * @param issued is asked at first, and whenever a member rejects the token, on a thread that it
+   *     may block
+   */
+  public ClientBuilder token(Supplier<String> issued) {
+    return with(settings.with(new Credentials("", "", Optional.of(issued))))
+        .token("")
+        .noting("token");
+  }
+
+  /**
    * Authenticates with an externally issued token, such as a JSON Web Token. It is never renewed.
    * Surrounding whitespace is ignored, and an empty one means none.
    */
@@ -437,7 +461,7 @@ public final class ClientBuilder {
   }
 
   private boolean isSet(String method) {
-    return method.equals("token") ? !token.isEmpty() : called.contains(method);
+    return called.contains(method) || (method.equals("token") && !token.isEmpty());
   }
 
   /** The settings with their endpoints, of which all or none use TLS. */

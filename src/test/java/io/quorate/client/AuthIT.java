@@ -21,6 +21,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -254,6 +256,31 @@ class AuthIT {
       assertThat(Stages.get(Election.of(root, "jobs/leader", TTL).leader()))
           .hasValueSatisfying(leader -> assertThat(leader.value()).isEqualTo(Bytes.utf8("two")));
       Stages.get(leadership.resign());
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @EnumSource
+  void suppliedCredentialsChangeWithoutLosingALock(Product product) {
+    AtomicReference<String> password = new AtomicReference<>("wonder");
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
+        Client root = open(server, "root", "secret")) {
+      addUsers(root.auth());
+      Stages.get(root.auth().enable());
+      Supplier<String> tokens = () -> Stages.get(root.auth().authenticate("alice", password.get()));
+      ClientBuilder builder = Client.at(server.clientUrl()).callTimeout(WITHIN);
+      for (ClientBuilder each :
+          List.of(builder.user("alice", password::get), builder.token(tokens))) {
+        try (Client alice = each.open();
+            Mutex.Held held = Mutex.of(alice, "jobs/lock", TTL).acquireBlocking()) {
+          Stages.get(root.auth().changePassword("alice", password.updateAndGet(old -> old + "1")));
+          assertThat(
+                  Stages.get(alice.txn(Txn.when(held.guard()).then(Put.of("jobs/1", "v"))))
+                      .succeeded())
+              .isTrue();
+          assertThat(held.isHeld()).isTrue();
+        }
+      }
     }
   }
 }

@@ -5,9 +5,11 @@ import io.quorate.client.ClientException;
 import io.quorate.client.wire.ChannelSettings.Credentials;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,18 +76,15 @@ final class AuthTokens {
     if (current != null && !current.equals(old)) {
       return CompletableFuture.completedFuture(current);
     }
-    Credentials user = credentials.orElseThrow();
-    AuthenticateRequest request =
-        AuthenticateRequest.newBuilder().setName(user.user()).setPassword(user.password()).build();
     if (isInvalid) {
       token = null;
     }
     CompletableFuture<String> started = new CompletableFuture<>();
     renewal = started;
     var _ =
-        channel
-            .call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken)
-            .whenComplete((issued, failure) -> {
+        issue(credentials.orElseThrow())
+            .whenComplete((issued, wrapped) -> {
+              Throwable failure = wrapped == null ? null : ClientException.unwrap(wrapped);
               if (failure == null || isNotNeeded(failure)) {
                 String next = failure == null ? issued : NONE;
                 token = next;
@@ -99,6 +98,35 @@ final class AuthTokens {
               }
             });
     return started;
+  }
+
+  private CompletionStage<String> issue(Credentials who) {
+    if (who.source().isEmpty()) {
+      return logIn(who.user(), who.password());
+    }
+    CompletionStage<String> secret =
+        CompletableFuture.supplyAsync(() -> read(who.source().get()), Thread::startVirtualThread);
+    return who.user().isEmpty()
+        ? secret.thenApply(String::strip)
+        : secret.thenCompose(password -> logIn(who.user(), password));
+  }
+
+  /** A supplier that fails is like an outage, so that the holders of leases keep trying. */
+  private static String read(Supplier<String> source) {
+    try {
+      return Objects.requireNonNull(source.get(), "it returned null");
+    } catch (RuntimeException e) {
+      ClientException failure =
+          new ClientException.Unavailable("the supplier of credentials failed: " + e);
+      failure.initCause(e);
+      throw failure;
+    }
+  }
+
+  private CompletionStage<String> logIn(String user, String password) {
+    AuthenticateRequest request =
+        AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    return channel.call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken);
   }
 
   private static boolean isNotNeeded(Throwable failure) {

@@ -4,6 +4,7 @@ import io.quorate.net.dns.DnsSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The settings of a {@link GrpcChannel}.
@@ -103,8 +104,17 @@ public record ChannelSettings(
    */
   public record SrvQuery(String domain, String service, DnsSettings dns, boolean requiresTls) {}
 
-  /** The name and password of a user. */
-  public record Credentials(String user, String password) {
+  /**
+   * The name and password of a user.
+   *
+   * @param source replaces the password at each login. Without a user, it supplies the auth token
+   */
+  public record Credentials(String user, String password, Optional<Supplier<String>> source) {
+    /** A fixed password. */
+    public Credentials(String user, String password) {
+      this(user, password, Optional.empty());
+    }
+
     /** Leaves out the password. */
     @Override
     public String toString() {
