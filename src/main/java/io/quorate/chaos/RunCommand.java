@@ -142,7 +142,7 @@ final class RunCommand implements Callable<Integer> {
             seed,
             faults.equals(ALL)
                 ? Arrays.stream(Kind.values())
-                    .filter(kind -> kind != Kind.CLOCK && kind != Kind.ISOLATE_CLIENTS)
+                    .filter(kind -> kind != Kind.CLOCK && !kind.isolates())
                     .toList()
                 : parseChoices("--faults", faults, Kind.values(), Kind::label),
             new Options.Load(

@@ -164,7 +164,7 @@ public final class QuorateExtension
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return (type == Quorate.class || type == Client.class)
+    return (type == Quorate.class || type == Client.class || type == ClientLink.class)
         && !isResolvedBySpring(parameter, context);
   }
 
@@ -179,6 +179,9 @@ public final class QuorateExtension
           "with a cluster for each method, no cluster exists yet for " + describe(parameter));
     }
     Quorate quorate = cluster(clusterScope);
+    if (type == ClientLink.class) {
+      return getOrCreate(context.getStore(NAMESPACE), new Object(), () -> new ClientLink(quorate));
+    }
     return type == Quorate.class
         ? quorate
         : getOrCreate(

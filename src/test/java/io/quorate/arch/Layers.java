@@ -321,8 +321,12 @@ final class Layers {
                   "server.config",
                   "node.datadir",
                   "server.bootstrap")),
+          Map.entry("junit.spi", Set.of()),
           Map.entry("junit.spring", Set.of()),
-          Map.entry("junit", Set.of("base", "client", "embedded", "junit.spring")),
+          Map.entry(
+              "junit",
+              Set.of(
+                  "base", "client", "embedded", "junit.spi", "junit.spring", "platform.isolation")),
           // Runs in the build, on the jar of all others, and finds settings as a member does.
           Map.entry("platform.process", Set.of("base")),
           Map.entry("platform.html", Set.of("base")),
@@ -390,6 +394,7 @@ final class Layers {
               "chaos",
               Set.of(
                   "base",
+                  "junit.spi",
                   "junit.spring",
                   "platform.isolation",
                   "platform.files",

@@ -9,11 +9,16 @@ import static org.junit.platform.testkit.engine.EventConditions.test;
 import static org.junit.platform.testkit.engine.TestExecutionResultConditions.instanceOf;
 import static org.junit.platform.testkit.engine.TestExecutionResultConditions.message;
 
+import io.quorate.client.Client;
+import io.quorate.client.Txn;
+import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.recipe.Mutex;
 import io.quorate.embedded.Quorate;
 import io.quorate.embedded.QuorateException;
 import io.quorate.embedded.QuorateMember;
 import io.quorate.embedded.QuorateOptions;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -305,5 +310,27 @@ class QuorateExtensionTest {
         .assertStatistics(numbers -> numbers.started(11).succeeded(11));
     assertThat(SEEN.stream().distinct()).as("one of the class, three of methods").hasSize(4);
     assertThat(SEEN).flatExtracting(Quorate::members).noneMatch(QuorateMember::isRunning);
+  }
+
+  @QuorateTest(members = 3)
+  static class WithALink {
+    @Test
+    void leaseOfTheClientThatIsCutOffExpires(ClientLink link, Client other) {
+      try (Client client = Client.at(link.endpoints()).open()) {
+        Mutex.Held held = Mutex.of(client, "lock", Duration.ofSeconds(2)).acquireBlocking();
+        assertThat(BlockingClient.await(client.cluster().members()).toString())
+            .contains(link.endpoints());
+        link.cut();
+        Mutex.of(other, "lock", Duration.ofMinutes(1)).acquireBlocking(Duration.ofMinutes(1));
+        assertThat(held.isHeld()).isFalse();
+        link.restore();
+        assertThat(client.blocking().txn(Txn.when(held.guard())).succeeded()).isFalse();
+      }
+    }
+  }
+
+  @Test
+  void cutsOffOneClient() {
+    run(WithALink.class).testEvents().assertStatistics(numbers -> numbers.succeeded(1));
   }
 }

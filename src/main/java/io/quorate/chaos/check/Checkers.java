@@ -16,6 +16,8 @@ public final class Checkers {
           new LeaseRules(),
           new LockRules("lock", "semaphore", "rwlock", "latch"),
           new ComebackRules(),
+          new CounterRules(),
+          new QueueRules(),
           new HashAgreement(),
           new FinalStates(),
           new LogRules());

@@ -68,6 +68,8 @@ final class NetworkLoop {
       InetSocketAddress to) {}
 
   private final Supplier<SocketOwners> socketOwners;
+  private final Supplier<Set<Integer>> listeningPorts;
+  private final Instances instances = new Instances();
   private final SeededRandom random;
   private final Selector selector;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -99,10 +101,11 @@ final class NetworkLoop {
   private boolean isPolling;
   private boolean needsPoll;
   private boolean isClosed;
-  private volatile boolean hasSeenCall;
   private volatile @Nullable Throwable failure;
 
-  NetworkLoop(Supplier<SocketOwners> owners, long seed) throws IOException {
+  NetworkLoop(Supplier<SocketOwners> owners, Supplier<Set<Integer>> listening, long seed)
+      throws IOException {
+    this.listeningPorts = listening;
     this.socketOwners = owners;
     this.random = new SeededRandom(seed);
     this.selector = Selector.open();
@@ -158,10 +161,6 @@ final class NetworkLoop {
     }
   }
 
-  boolean hasSeenCall() {
-    return hasSeenCall;
-  }
-
   void close() {
     tasks.add(() -> isClosed = true);
     selector.wakeup();
@@ -188,7 +187,11 @@ final class NetworkLoop {
     passAll();
   }
 
-  private void passAll() {
+  List<ProxiedConnection> connectionsOf(String instance) {
+    return connections.stream().filter(each -> each.isOf(instance)).toList();
+  }
+
+  void passAll() {
     List.copyOf(connections).forEach(ProxiedConnection::pass);
   }
 
@@ -300,7 +303,7 @@ final class NetworkLoop {
 
   /** Updates the listeners at once, for a call that waits for its effect. */
   private void updateListeners() {
-    updateListeners(ProcSocketOwners.listening());
+    updateListeners(listeningPorts.get());
     updatedNanos = System.nanoTime();
     nextPollNanos = updatedNanos + POLL_PAUSE_NANOS;
   }
@@ -326,7 +329,7 @@ final class NetworkLoop {
 
   private Set<Integer> listening() {
     try {
-      return ProcSocketOwners.listening();
+      return listeningPorts.get();
     } catch (RuntimeException e) {
       failure = e;
       return Set.of();
@@ -383,7 +386,7 @@ final class NetworkLoop {
       }
       if (connections.size() + lookupsInFlight >= CONNECTIONS_MAX) {
         ProxiedConnection.close(channel, true);
-      } else if (listener.isForPeers()) {
+      } else if (listener.instance() == null) {
         lookUp(listener, channel);
       } else {
         connect(listener, channel, Optional.of(DirectedLink.CLIENT));
@@ -443,8 +446,7 @@ final class NetworkLoop {
       }
     }
     try {
-      ProxiedConnection connection =
-          new ProxiedConnection(this, selector, channel, link, listener.target());
+      ProxiedConnection connection = new ProxiedConnection(this, selector, channel, link, listener);
       connections.add(connection);
       connection.pass();
     } catch (IOException e) {
@@ -490,9 +492,8 @@ final class NetworkLoop {
     targetEndedNanos = System.nanoTime();
   }
 
-  /** Called at the first call on the connection of a client. */
-  void callSeen() {
-    hasSeenCall = true;
+  Instances instances() {
+    return instances;
   }
 
   void closed(ProxiedConnection connection) {

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class Pipe {
   static final int BYTES_MAX = 256 * 1024;
   static final int CHUNKS_MAX = 4096;
+  static final int STEPS_MAX = 4;
+  static final long STEP_NANOS = 500_000_000;
 
   /** The kind of a chunk. */
   enum Kind {
@@ -28,6 +30,7 @@ final class Pipe {
     final Kind kind;
     final ByteBuffer data;
     private long dueNanos;
+    private boolean isWrite;
 
     private Chunk(Kind kind, ByteBuffer data, long dueNanos) {
       this.kind = kind;
@@ -120,5 +123,24 @@ final class Pipe {
     for (Chunk chunk : chunks) {
       chunk.dueNanos = Long.MIN_VALUE;
     }
+  }
+
+  /** Marks the last chunk as the end of a write request. */
+  void markWrite() {
+    chunks.getLast().isWrite = true;
+  }
+
+  /**
+   * Makes the chunks due from {@code nowNanos} on, with a pause after the first writes, since a
+   * member would ignore a request that arrives with its cancellation. Returns the number of writes.
+   */
+  int deliverInSteps(long nowNanos) {
+    int writes = 0;
+    for (Chunk chunk : chunks) {
+      chunk.dueNanos = nowNanos + Math.min(writes, STEPS_MAX) * STEP_NANOS;
+      writes += chunk.isWrite ? 1 : 0;
+    }
+    lastDueNanos = nowNanos + Math.min(writes, STEPS_MAX) * STEP_NANOS;
+    return writes;
   }
 }

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * a partitioned member does not notice that the other one died. Bytes for a closed side are
  * dropped.
  */
-final class ProxiedConnection {
+final class ProxiedConnection implements CallTap.Gate {
   private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
   private static final class Side {
@@ -44,7 +45,10 @@ final class ProxiedConnection {
   private final Side dialer;
   private final Side target;
   private long wakeNanos = Long.MAX_VALUE;
-  private @Nullable CallDetector detector;
+  private final @Nullable String instance;
+  private final @Nullable CallTap tap;
+  private boolean hasWrite;
+  private boolean isStale;
   private boolean isDialled;
   private boolean isClosed;
 
@@ -52,19 +56,20 @@ final class ProxiedConnection {
    * Accepts a connection.
    *
    * @param link from the dialer to the target
-   * @param address the address of the target
+   * @param listener the listener that has accepted it
    */
   ProxiedConnection(
       NetworkLoop conditions,
       Selector selector,
       SocketChannel accepted,
       DirectedLink link,
-      InetSocketAddress address)
+      ProxyListener listener)
       throws IOException {
     this.network = conditions;
     this.selector = selector;
-    this.address = address;
-    this.detector = link.from().equals(DirectedLink.CLIENT) ? new CallDetector() : null;
+    this.address = listener.target();
+    this.instance = listener.instance();
+    this.tap = instance == null ? null : network.instances().tap(instance, this);
     Pipe there = new Pipe(link);
     Pipe back = new Pipe(link.reversed());
     this.dialer = new Side(accepted, there, back);
@@ -124,11 +129,51 @@ final class ProxiedConnection {
     }
     byte[] data = new byte[length];
     buffer.flip().get(data);
-    if (side == dialer && detector != null && detector.findsCall(data)) {
-      detector = null;
-      network.callSeen();
+    hasWrite = false;
+    if (tap != null && side == dialer) {
+      tap.onRequest(data);
     }
-    side.in.add(Kind.DATA, ByteBuffer.wrap(data), due);
+    side.in.add(
+        Kind.DATA,
+        ByteBuffer.wrap(tap == null || side == dialer ? data : tap.onResponse(data)),
+        due);
+    if (hasWrite) {
+      side.in.markWrite();
+    }
+  }
+
+  @Override
+  public void onWrite() {
+    hasWrite = true;
+    network.instances().onWrite(Objects.requireNonNull(instance));
+  }
+
+  @Override
+  public boolean isHeld() {
+    return isStale || (instance != null && network.instances().isCutOff(instance));
+  }
+
+  boolean isOf(String name) {
+    return name.equals(instance);
+  }
+
+  /** Resets the dialer's side, and holds what it has sent until {@link #deliverStale}. */
+  void makeStale() {
+    isStale = true;
+    socketFailed(dialer);
+    pass();
+  }
+
+  /** Returns the number of held writes, which now arrive. */
+  int deliverStale() {
+    int writes = isStale ? dialer.in.deliverInSteps(System.nanoTime()) : 0;
+    isStale = false;
+    pass();
+    return writes;
+  }
+
+  private boolean isBlocked(DirectedLink link) {
+    return isHeld() || network.rule(link).isBlocked();
   }
 
   /** Delivers all chunks that are due, as far as the sockets accept them. */
@@ -154,7 +199,7 @@ final class ProxiedConnection {
       reset();
       return;
     }
-    if (network.rule(link()).isBlocked() || network.rule(link().reversed()).isBlocked()) {
+    if (isBlocked(link()) || isBlocked(link().reversed())) {
       return;
     }
     isDialled = true;
@@ -180,7 +225,7 @@ final class ProxiedConnection {
   }
 
   private boolean isDue(Pipe pipe, Chunk head) {
-    if (network.rule(pipe.link()).isBlocked()) {
+    if (isBlocked(pipe.link())) {
       network.counter(pipe.link()).held(pipe.newlyHeld());
       return false;
     }
@@ -251,7 +296,7 @@ final class ProxiedConnection {
       isClosed = true;
       close(dialer.channel, false);
       close(target.channel, false);
-      network.closed(this);
+      onClosed();
       return;
     }
     interest(dialer);
@@ -280,7 +325,7 @@ final class ProxiedConnection {
     Chunk head = side.out.head();
     return head != null
         && head.kind == Kind.DATA
-        && !network.rule(side.out.link()).isBlocked()
+        && !isBlocked(side.out.link())
         && head.dueNanos() <= System.nanoTime();
   }
 
@@ -296,8 +341,15 @@ final class ProxiedConnection {
       isClosed = true;
       close(dialer.channel, true);
       close(target.channel, true);
-      network.closed(this);
+      onClosed();
     }
+  }
+
+  private void onClosed() {
+    if (tap != null) {
+      tap.close();
+    }
+    network.closed(this);
   }
 
   /** Closes a socket, optionally with a TCP reset. */

@@ -16,15 +16,17 @@ final class ProxyListener {
   private static final int BACKLOG_MAX = 512;
 
   private final String member;
-  private final boolean isForPeers;
+  private final @Nullable String instance;
   private final int port;
   private final InetSocketAddress target;
   private @Nullable ServerSocketChannel channel;
 
-  /** Creates a closed listener. */
-  ProxyListener(String to, boolean isForPeers, int port, int targetPort) {
+  /**
+   * Creates a closed listener for the clients of {@code instance}, or for peers if that is null.
+   */
+  ProxyListener(String to, @Nullable String instance, int port, int targetPort) {
     this.member = to;
-    this.isForPeers = isForPeers;
+    this.instance = instance;
     this.port = port;
     this.target = new InetSocketAddress(NetworkLoop.loopback(), targetPort);
   }
@@ -34,8 +36,8 @@ final class ProxyListener {
     return member;
   }
 
-  boolean isForPeers() {
-    return isForPeers;
+  @Nullable String instance() {
+    return instance;
   }
 
   InetSocketAddress target() {

@@ -194,6 +194,64 @@ public sealed interface Fact {
       implements Fact {}
 
   /**
+   * A client has added 1 to the counter.
+   *
+   * @param value the number after the increment, if the outcome is {@link OperationOutcome#DONE}
+   */
+  record Increment(Span span, String client, OperationOutcome outcome, long value) implements Fact {
+    @Override
+    public long at() {
+      return span.begin();
+    }
+  }
+
+  /** A client has appended the job with this id to the queue. */
+  record Offer(Span span, String client, String job) implements Fact {
+    @Override
+    public long at() {
+      return span.begin();
+    }
+  }
+
+  /**
+   * A call of an application under test, as its proxy saw it.
+   *
+   * @param span from the request to the member's response, which the application may have missed
+   * @param request the request for people
+   * @param result the response or the error for people
+   * @param isLate whether a fault held the request back until the instance had lost its leases
+   */
+  record Call(
+      Span span,
+      String instance,
+      String request,
+      OperationOutcome outcome,
+      String result,
+      boolean isLate)
+      implements Fact {
+    @Override
+    public long at() {
+      return span.begin();
+    }
+  }
+
+  /**
+   * A lease of an application under test.
+   *
+   * @param span from its grant to its last renewal or its revocation
+   */
+  record LeaseUse(Span span, String instance, long lease, long ttlSeconds, boolean isRevoked)
+      implements Fact {
+    @Override
+    public long at() {
+      return span.begin();
+    }
+  }
+
+  /** An event that a test has recorded. */
+  record Note(long at, String instance, String text) implements Fact {}
+
+  /**
    * The nemesis injected a fault.
    *
    * @param span from its injection until it was ended

@@ -10,8 +10,8 @@ import java.util.List;
  * <p>During faults, and until {@link #rest} returns, the harness itself writes to the cluster to
  * see whether it is available. It uses only keys that begin with {@link #PREFIX}.
  *
- * <p>{@link #endpoints} and {@link #done} are thread-safe. Only the thread of the test may call the
- * other methods.
+ * <p>{@link #endpoints}, {@link #event} and {@link #done} are thread-safe. Only the thread of the
+ * test may call the other methods.
  */
 public interface Chaos {
   /** The prefix of the keys that the harness writes. */
@@ -22,6 +22,18 @@ public interface Chaos {
    * delay and reset connections.
    */
   List<String> endpoints();
+
+  /**
+   * Returns client URLs for one instance of the application, always the same for one name. The
+   * faults can then cut it off while the others go on, and the report shows its calls, leases and
+   * locks.
+   */
+  List<String> endpoints(String instance);
+
+  /**
+   * Adds an event of the test or of the application to the report, in the lane of {@code instance}.
+   */
+  void event(String instance, String text);
 
   /**
    * Ends the faults and waits until the cluster is healthy: all members follow one leader and have
@@ -47,6 +59,8 @@ public interface Chaos {
   /**
    * Returns the finished faults in order, with their evidence. Times are in nanoseconds since the
    * cluster was created.
+   *
+   * @throws ChaosException if the faults have ended with an error, so that no more will come
    */
   List<Fact.Fault> done();
 }

@@ -12,6 +12,8 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +47,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   private @Nullable ChaosException failure;
 
   private boolean isAtRest;
-  private volatile boolean isKept;
+  private volatile @Nullable String keptFor;
   private boolean isClosed;
 
   /** Creates a cluster without starting its members. */
@@ -85,7 +87,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     try {
       harness.injectFaults();
     } catch (IOException e) {
-      fail(String.valueOf(e.getMessage()), e);
+      fail(e.getMessage() + (harness.hasSeenCall() ? "" : "; " + NO_CALL), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
@@ -101,7 +103,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   /** Records the first failure, which makes the test inconclusive. */
   private ChaosException fail(String what, @Nullable Throwable cause) {
     ChaosException exception = new ChaosException(what + seedAndLogs(), cause);
-    keep();
+    keep(what);
     change(() -> failure = failure == null ? exception : failure);
     return exception;
   }
@@ -113,7 +115,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
 
   /** Returns the end of each error message. */
   private String seedAndLogs() {
-    return "; seed " + seed + ", logs in " + harness.folder();
+    return "; seed " + seed + ", logs and " + Harness.REPORT + " in " + harness.folder();
   }
 
   @Override
@@ -122,13 +124,35 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   }
 
   @Override
-  public synchronized List<Fact.Fault> done() {
+  public List<String> endpoints(String instance) {
+    if (instance.isBlank() || instance.equals("client")) {
+      throw new IllegalArgumentException("an instance needs a name other than \"client\"");
+    }
+    try {
+      return harness.endpoints(instance);
+    } catch (IOException e) {
+      throw fail(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void event(String instance, String text) {
+    harness.event(Objects.requireNonNull(instance), Objects.requireNonNull(text));
+  }
+
+  @Override
+  public List<Fact.Fault> done() {
+    throwFailure();
+    return faults();
+  }
+
+  private synchronized List<Fact.Fault> faults() {
     return List.copyOf(done);
   }
 
   /** Returns the number of faults that took effect. */
   long proven() {
-    return done().stream().filter(Fact.Fault::isProven).count();
+    return faults().stream().filter(Fact.Fault::isProven).count();
   }
 
   @Override
@@ -206,7 +230,7 @@ final class ChaosCluster implements Chaos, AutoCloseable {
   /** Returns a line for each fault, to follow a colon. */
   private String faultSummary() {
     Instant epoch = harness.epoch();
-    List<String> lines = done().stream().map(fault -> line(fault, epoch)).toList();
+    List<String> lines = faults().stream().map(fault -> line(fault, epoch)).toList();
     return lines.isEmpty() ? " no fault has ended" : String.join("", lines);
   }
 
@@ -221,9 +245,9 @@ final class ChaosCluster implements Chaos, AutoCloseable {
             fault.evidence());
   }
 
-  /** Keeps the folder on {@link #close}. */
-  void keep() {
-    isKept = true;
+  /** Makes {@link #close} keep the folder, with a report of {@code why}. */
+  void keep(String why) {
+    keptFor = why;
   }
 
   /** Stops everything and deletes the folder. Idempotent. */
@@ -240,6 +264,6 @@ final class ChaosCluster implements Chaos, AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    harness.close(isKept);
+    harness.close(Optional.ofNullable(keptFor));
   }
 }

@@ -138,9 +138,10 @@ public final class ChaosExtension
 
   @Override
   public void afterEach(ExtensionContext context) throws IOException {
-    if (context.getExecutionException().filter(ChaosExtension::isFailure).isPresent()) {
-      chaosCluster(context).ifPresent(ChaosCluster::keep);
-    }
+    context
+        .getExecutionException()
+        .filter(ChaosExtension::isFailure)
+        .ifPresent(why -> chaosCluster(context).ifPresent(cluster -> cluster.keep(why.toString())));
   }
 
   private static boolean isFailure(Throwable thrown) {

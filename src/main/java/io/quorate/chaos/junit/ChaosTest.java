@@ -17,8 +17,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * methods with {@code @AfterEach}. All these methods can have a {@link Chaos} parameter.
  *
  * <p>A test fails regardless of its own result if a fault could not be ended, the cluster did not
- * recover, no fault took effect, or the application made no call, since then it proves nothing. The
- * failure names the directory with the member logs.
+ * recover, no fault took effect, one had no effect in three attempts, or the application made no
+ * call, since then it proves nothing. The failure names the directory with the member logs.
  *
  * <p>If the test has a Spring context, the property {@code quorate.client.endpoints} names the
  * cluster there, and each test has its own context.
@@ -53,7 +53,8 @@ public @interface ChaosTest {
     Kind.RESET_CLIENTS,
     Kind.TRANSFER,
     Kind.COMPACT,
-    Kind.ISOLATE_CLIENTS
+    Kind.ISOLATE_CLIENTS,
+    Kind.ISOLATE_INSTANCE
   };
 
   /**

@@ -84,7 +84,8 @@ public final class ExternalFaultTarget extends FaultTarget {
       case KILL, PAUSE, LOST_DISK, FLIP_LOG, FLIP_STORE ->
           List.of(context.followerEndpoint(random).name());
       case KILL_MAJORITY -> shuffled(random).subList(0, members.size() / 2 + 1);
-      case RESTART, POWER_CUT, DELAY, RESET, RESET_CLIENTS, ISOLATE_CLIENTS -> context.names();
+      case RESTART, POWER_CUT, DELAY, RESET, RESET_CLIENTS, ISOLATE_CLIENTS, ISOLATE_INSTANCE ->
+          context.names();
       // The first member is the one that all others reach.
       case BRIDGE -> shuffled(random);
       default -> List.of(context.anyEndpoint(random).name());

@@ -63,7 +63,13 @@ public enum Kind {
    * expired. In a JUnit test that also has {@link #COMPACT}, the revisions that they miss are
    * compacted.
    */
-  ISOLATE_CLIENTS("clients are cut off until their leases have expired");
+  ISOLATE_CLIENTS("clients are cut off until their leases have expired"),
+  /**
+   * One instance of the application is cut off in the middle of a write until its leases of up to
+   * 30 s have expired. Its held requests arrive after others have taken over. All clients without a
+   * name count as one instance.
+   */
+  ISOLATE_INSTANCE("an instance is cut off, and its requests arrive late");
 
   private final String says;
 
@@ -74,6 +80,11 @@ public enum Kind {
   /** Returns its name in options and histories. */
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Whether it cuts clients off until their leases have expired. */
+  public boolean isolates() {
+    return this == ISOLATE_CLIENTS || this == ISOLATE_INSTANCE;
   }
 
   /** Returns a description for people. */

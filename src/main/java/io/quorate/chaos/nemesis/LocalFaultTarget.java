@@ -33,7 +33,8 @@ public final class LocalFaultTarget extends FaultTarget {
     FAULTS.put(Kind.DELAY, NetworkFaults::delay);
     FAULTS.put(Kind.RESET, NetworkFaults::reset);
     FAULTS.put(Kind.RESET_CLIENTS, NetworkFaults::resetClients);
-    FAULTS.put(Kind.ISOLATE_CLIENTS, new ClientIsolation(false));
+    FAULTS.put(Kind.ISOLATE_CLIENTS, new ClientIsolation(Application.UNKNOWN, false));
+    FAULTS.put(Kind.ISOLATE_INSTANCE, new InstanceIsolation(Application.UNKNOWN));
     FAULTS.put(Kind.CLOCK, ProcessFaults::clock);
     FAULTS.put(Kind.SLOW_DISK, DiskFaults::slow);
     FAULTS.put(Kind.STALLED_DISK, DiskFaults::stalled);
@@ -64,11 +65,14 @@ public final class LocalFaultTarget extends FaultTarget {
   }
 
   /** Creates a target whose faults take effect even if the application makes few calls. */
-  public static LocalFaultTarget ofApplication(LocalCluster cluster, List<Kind> kinds) {
+  public static LocalFaultTarget ofApplication(
+      LocalCluster cluster, List<Kind> kinds, Application application) {
     LocalFaultTarget target = new LocalFaultTarget(cluster);
     target.faults.put(Kind.COMPACT, OperatorActions::compactAll);
     target.faults.put(Kind.RESET_CLIENTS, NetworkFaults::resetAllClients);
-    target.faults.put(Kind.ISOLATE_CLIENTS, new ClientIsolation(kinds.contains(Kind.COMPACT)));
+    target.faults.put(
+        Kind.ISOLATE_CLIENTS, new ClientIsolation(application, kinds.contains(Kind.COMPACT)));
+    target.faults.put(Kind.ISOLATE_INSTANCE, new InstanceIsolation(application));
     return target;
   }
 

@@ -69,12 +69,14 @@ public final class Nemesis implements AutoCloseable {
   /**
    * Waits for the pause before a fault, injects the fault, and waits until the cluster is healthy.
    * If the run is stopped, it only ends the fault.
+   *
+   * @return whether the fault took effect
    */
-  public void inject(Schedule.ScheduledFault scheduled)
+  public boolean inject(Schedule.ScheduledFault scheduled)
       throws RecoveryException, InterruptedException {
     context.sleep(scheduled.pause());
     if (context.stopped().getCount() == 0) {
-      return;
+      return false;
     }
     long begin = context.recorder().now();
     List<String> targets = List.of();
@@ -106,6 +108,7 @@ public final class Nemesis implements AutoCloseable {
     if (context.stopped().getCount() > 0) {
       awaitHealthy(scheduled.kind().label() + " of " + targets);
     }
+    return evidence.isProven();
   }
 
   /** Waits until the cluster is healthy. */

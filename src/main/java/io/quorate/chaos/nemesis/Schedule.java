@@ -53,11 +53,10 @@ public final class Schedule {
     if (round.isEmpty()) {
       List<Kind> shuffled = new ArrayList<>(kinds);
       Collections.shuffle(shuffled, random);
-      if (shuffled.size() > 1 && shuffled.remove(Kind.ISOLATE_CLIENTS)) {
-        // Applications mishandle it most often, so even a short test gets it, once they are at
-        // work.
-        shuffled.add(1, Kind.ISOLATE_CLIENTS);
-      }
+      // Applications mishandle these most often, so even a short test gets them, once they are at
+      // work.
+      shuffled.removeIf(Kind::isolates);
+      shuffled.addAll(Math.min(1, shuffled.size()), kinds.stream().filter(Kind::isolates).toList());
       round.addAll(shuffled);
       roundsBegun++;
     }

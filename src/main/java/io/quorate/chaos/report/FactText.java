@@ -4,6 +4,7 @@ import io.quorate.base.SafeText;
 import io.quorate.chaos.history.Comparison;
 import io.quorate.chaos.history.Fact;
 import io.quorate.chaos.history.KeyState;
+import io.quorate.chaos.history.OperationOutcome;
 import io.quorate.chaos.history.Reply;
 import io.quorate.chaos.history.Step;
 import java.util.ArrayList;
@@ -56,6 +57,15 @@ final class FactText {
         String what = presence.isWanted() ? "keeps " : "has closed ";
         yield what + truncated(presence.prefix()) + "* = " + truncated(presence.value());
       }
+      case Fact.Increment increment ->
+          "increment → "
+              + (increment.outcome() == OperationOutcome.DONE
+                  ? increment.value()
+                  : increment.outcome());
+      case Fact.Offer offer -> "offers job " + truncated(offer.job());
+      case Fact.Call call -> call.request() + " → " + call.result();
+      case Fact.LeaseUse use -> "holds lease " + Long.toHexString(use.lease());
+      case Fact.Note note -> note.text();
       case Fact.Fault fault -> fault(fault);
       case Fact.Leader leader -> {
         String who = leader.leader().isEmpty() ? "nobody" : truncated(leader.leader());
@@ -113,6 +123,11 @@ final class FactText {
       case Fact.Checked checked -> checked.member();
       case Fact.LogRead read -> read.member();
       case Fact.ErrorLogged error -> error.member();
+      case Fact.Increment increment -> increment.client();
+      case Fact.Offer offer -> offer.client();
+      case Fact.Call call -> call.instance();
+      case Fact.LeaseUse use -> use.instance();
+      case Fact.Note note -> note.instance();
       case Fact.Fault _ -> "faults";
       case Fact.Run _, Fact.End _ -> "run";
     };

@@ -87,7 +87,8 @@ final class TimelineChart {
     }
   }
 
-  private static double axis(SvgPicture picture, TimeAxis axis, double top) {
+  /** Draws the axis at {@code top}, and returns the bottom of its labels. */
+  static double axis(SvgPicture picture, TimeAxis axis, double top) {
     picture.line(axis.left(), top, axis.right(), top, "axis");
     for (Mark each : axis.marks(picture.size())) {
       double half = picture.size().widthOf(each.label()) / 2;

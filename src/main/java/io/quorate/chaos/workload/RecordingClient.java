@@ -109,7 +109,7 @@ public final class RecordingClient {
    * The client promises that refused and unavailable requests never take effect. The checkers
    * verify that too.
    */
-  private static OperationOutcome outcome(@Nullable Throwable failure) {
+  static OperationOutcome outcome(@Nullable Throwable failure) {
     return failure instanceof ClientException.Refused
             || failure instanceof ClientException.Unavailable
         ? OperationOutcome.REFUSED

@@ -45,7 +45,11 @@ public interface Workload extends AutoCloseable {
     /** Candidates that come back by themselves, and writes of their leader. */
     LATCH(LatchWorkload::new),
     /** Keys that come back by themselves. */
-    REGISTRATION(RegistrationWorkload::new);
+    REGISTRATION(RegistrationWorkload::new),
+    /** Increments of one counter. */
+    COUNTER((client, _) -> new CounterWorkload(client)),
+    /** Jobs that are offered, taken, and acknowledged or released. */
+    QUEUE(QueueWorkload::new);
 
     private final Factory factory;
 

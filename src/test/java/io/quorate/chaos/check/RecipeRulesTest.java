@@ -245,4 +245,78 @@ class RecipeRulesTest {
     assertBroken(finding(comebacks, "alternate", wanted, gained, lost, lostAgain), lost, lostAgain);
     assertBroken(finding(comebacks, "alternate", wanted, lost), lost);
   }
+
+  private static Fact increment(long begin, long end, long value) {
+    return new Fact.Increment(
+        new Span(begin, end),
+        "c",
+        value > 0 ? OperationOutcome.DONE : OperationOutcome.UNKNOWN,
+        value);
+  }
+
+  private static CheckVerdict counter(long last, Fact... increments) {
+    Fact state = Facts.state(99, "m", 9, Facts.row("counter/0", "" + last, 1, 1, 1));
+    return Checkers.verdict(
+        new CounterRules()
+            .check(new History(Stream.concat(Stream.of(increments), Stream.of(state)).toList())));
+  }
+
+  @Test
+  void eachIncrementCountsOnce() {
+    assertThat(counter(3, increment(0, 5, 3), increment(1, 2, 1), increment(1, 9, 0)))
+        .isEqualTo(CheckVerdict.HELD);
+    assertThat(
+            List.of(
+                counter(2, increment(0, 5, 1), increment(1, 2, 1)),
+                counter(2, increment(0, 1, 2), increment(2, 3, 1)),
+                counter(2, increment(0, 1, 1)),
+                counter(0, increment(0, 1, 1))))
+        .containsOnly(CheckVerdict.BROKEN);
+  }
+
+  /** Offers a and b in turn. Each further event is a claim's key, with a minus for its removal. */
+  private static List<String> queue(int versionOfDone, String... claims) {
+    List<Fact> facts =
+        new ArrayList<>(
+            List.of(
+                new Fact.Offer(new Span(0, 1), "c", "a"),
+                new Fact.Offer(new Span(2, 3), "c", "b")));
+    long revision = 1;
+    for (String each :
+        Stream.concat(
+                Stream.of("jobs/a", "jobs/b"), Stream.of(claims).map(claim -> "claims/" + claim))
+            .toList()) {
+      String key = "queue/0/items/" + each.replace("-", "");
+      revision++;
+      facts.add(
+          Facts.message(
+              revision,
+              "w",
+              revision,
+              each.contains("-")
+                  ? Facts.removal(key, revision)
+                  : Facts.put(Facts.row(key, "", revision, revision, 1))));
+    }
+    facts.add(
+        Facts.state(
+            99,
+            "m",
+            99,
+            Facts.row("queue/0/items/jobs/b", "", 3, 3, 1),
+            Facts.row("queue/done/a", "", 50, 50, versionOfDone)));
+    return new QueueRules()
+        .check(new History(facts)).stream()
+            .filter(finding -> finding.verdict() != CheckVerdict.HELD)
+            .map(Finding::why)
+            .toList();
+  }
+
+  @Test
+  void jobsAreClaimedInOrderByOneAtATimeAndAcknowledgedOnce() {
+    assertThat(queue(1, "a/1", "b/1", "-a/1", "a/2")).isEmpty();
+    assertThat(queue(1, "b/1", "a/1")).containsExactly("job b has overtaken a");
+    assertThat(queue(1, "a/1", "a/2", "b/1")).containsExactly("job a was claimed twice");
+    assertThat(queue(0, "a/1", "b/1")).containsExactly("job a is lost");
+    assertThat(queue(2, "a/1", "b/1")).containsExactly("job a was duplicated");
+  }
 }

@@ -58,7 +58,7 @@ class ChaosExtensionIT {
   private static final String SEED = "4711";
 
   /** The end of each failure message, before the name of a folder. */
-  private static final String WHERE = "; seed " + SEED + ", logs in ";
+  private static final String WHERE = "; seed " + SEED + ", logs and report.html in ";
 
   /** The parameters that the nested tests received. */
   private static final Queue<Chaos> SEEN = new ConcurrentLinkedQueue<>();

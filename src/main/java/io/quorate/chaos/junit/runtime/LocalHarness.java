@@ -3,14 +3,20 @@ package io.quorate.chaos.junit.runtime;
 import io.quorate.chaos.cluster.LocalCluster;
 import io.quorate.chaos.cluster.MemberProcess;
 import io.quorate.chaos.history.Fact;
+import io.quorate.chaos.history.History;
 import io.quorate.chaos.history.HistoryFile;
 import io.quorate.chaos.junit.spi.Harness;
+import io.quorate.chaos.nemesis.Kind;
 import io.quorate.chaos.nemesis.LocalFaultTarget;
 import io.quorate.chaos.nemesis.Nemesis;
 import io.quorate.chaos.nemesis.Schedule;
+import io.quorate.chaos.nemesis.Schedule.ScheduledFault;
+import io.quorate.chaos.report.ApplicationReport;
 import io.quorate.chaos.workload.HistoryRecorder;
 import io.quorate.chaos.workload.RecordingClient;
 import io.quorate.client.Client;
+import io.quorate.client.Interval;
+import io.quorate.client.Watch;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.platform.process.MemberProgram;
 import java.io.IOException;
@@ -18,8 +24,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +41,16 @@ import org.slf4j.LoggerFactory;
 public final class LocalHarness implements Harness {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  private static final int ATTEMPTS_MAX = 3;
+  private static final String HISTORY = "history.jsonl";
   private static final Logger LOG = LoggerFactory.getLogger(LocalHarness.class);
 
   private final ChaosPlan plan;
   private final Path folder;
   private final LocalCluster cluster;
   private final HistoryRecorder recorder;
+  private final ApplicationLog application;
+  private final Map<String, List<String>> instances = new HashMap<>();
   private final Client client;
   private final WriteProbe probe;
   private final Nemesis nemesis;
@@ -73,7 +88,9 @@ public final class LocalHarness implements Harness {
     this.cluster = cluster;
     this.recorder =
         new HistoryRecorder(
-            HistoryFile.create(folder.resolve("history.jsonl")), fact -> report(fact, listener));
+            HistoryFile.create(folder.resolve(HISTORY)), fact -> report(fact, listener));
+    this.application = new ApplicationLog(recorder);
+    cluster.network().observe(application::onCall);
     this.client =
         Client.at(cluster.members().stream().map(MemberProcess::directEndpoint).toList())
             .withoutMemberSync()
@@ -84,7 +101,7 @@ public final class LocalHarness implements Harness {
     this.probe = new WriteProbe(new RecordingClient("probe-0", "", client, recorder));
     this.nemesis =
         new Nemesis(
-            LocalFaultTarget.ofApplication(cluster, plan.kinds()),
+            LocalFaultTarget.ofApplication(cluster, plan.kinds(), application),
             client,
             Optional.empty(),
             recorder,
@@ -115,6 +132,19 @@ public final class LocalHarness implements Harness {
   }
 
   @Override
+  public synchronized List<String> endpoints(String instance) throws IOException {
+    if (!instances.containsKey(instance)) {
+      instances.put(instance, cluster.network().addInstance(instance));
+    }
+    return Objects.requireNonNull(instances.get(instance));
+  }
+
+  @Override
+  public void event(String instance, String text) {
+    recorder.record(new Fact.Note(recorder.now(), instance, text));
+  }
+
+  @Override
   public Instant epoch() {
     return Instant.now().minusNanos(recorder.now());
   }
@@ -124,14 +154,37 @@ public final class LocalHarness implements Harness {
     cluster.startAll();
     probe.begin();
     awaitHealthy("the start");
+    // It ends with the client.
+    var _ =
+        client.watch(
+            Watch.of(Interval.all()).withList(), new LockHolders(recorder, application), _ -> {});
   }
 
   @Override
   public void injectFaults() throws IOException, InterruptedException {
     Schedule schedule = new Schedule(plan.kinds(), plan.seed());
+    // Isolations that came before the application had leases.
+    SequencedMap<Kind, ScheduledFault> premature = new LinkedHashMap<>();
+    while (stopped.getCount() > 0) {
+      boolean usesLeases = application.hasUsedLeases();
+      ScheduledFault fault =
+          usesLeases && !premature.isEmpty()
+              ? premature.pollFirstEntry().getValue()
+              : schedule.next();
+      if (fault.kind().isolates() && !usesLeases) {
+        premature.put(fault.kind(), fault);
+      }
+      injectUntilProven(fault);
+    }
+  }
+
+  private void injectUntilProven(ScheduledFault fault) throws IOException, InterruptedException {
     try {
-      while (stopped.getCount() > 0) {
-        nemesis.inject(schedule.next());
+      for (int attempt = 1; !nemesis.inject(fault) && stopped.getCount() > 0; attempt++) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw new IOException(
+              "%s had no effect in %d attempts".formatted(fault.kind().label(), attempt));
+        }
       }
     } catch (Nemesis.RecoveryException e) {
       throw new IOException(e.getMessage(), e);
@@ -161,18 +214,25 @@ public final class LocalHarness implements Harness {
 
   @Override
   public boolean hasSeenCall() {
-    return cluster.network().hasSeenCall();
+    return application.hasSeenCall();
   }
 
   @Override
-  public void close(boolean keepsFolder) throws IOException {
+  public void close(Optional<String> failure) throws IOException {
     nemesis.close();
     probe.close();
     client.close();
-    recorder.close();
     cluster.close();
-    if (!keepsFolder) {
+    application.recordLeases();
+    recorder.record(new Fact.End(recorder.now(), true, ""));
+    recorder.close();
+    if (failure.isEmpty()) {
       FileTrees.delete(folder);
+    } else {
+      History history = HistoryFile.read(folder.resolve(HISTORY));
+      Files.writeString(
+          folder.resolve(REPORT),
+          ApplicationReport.page(history, failure.get(), plan.seed(), epoch()));
     }
   }
 }

@@ -5,12 +5,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * A cluster of processes and its nemesis. An {@link IOException} says why a test is inconclusive.
  */
 public interface Harness {
+  /** The name of the report of a failed test, in its {@link #folder}. */
+  String REPORT = "report.html";
+
   /** Creates harnesses without starting their members. */
   interface Factory {
     Harness create(Settings settings, Listener listener) throws IOException;
@@ -31,6 +35,12 @@ public interface Harness {
   /** The client URLs for the application. */
   List<String> endpoints();
 
+  /** The client URLs for one instance of the application. Thread-safe. */
+  List<String> endpoints(String instance) throws IOException;
+
+  /** Records an event of the test. Thread-safe. */
+  void event(String instance, String text);
+
   /** The time from which the nanoseconds of faults count. */
   Instant epoch();
 
@@ -48,5 +58,6 @@ public interface Harness {
   /** Whether a call has arrived at one of the {@link #endpoints}. */
   boolean hasSeenCall();
 
-  void close(boolean keepsFolder) throws IOException;
+  /** Stops the cluster. After a failure, it writes the report and keeps the folder. */
+  void close(Optional<String> failure) throws IOException;
 }
