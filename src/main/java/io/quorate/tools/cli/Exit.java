@@ -13,6 +13,10 @@ public final class Exit {
   public static final int BAD_FEATURE = 4;
 
   public static final int INTERRUPTED = 5;
+
+  /** A backup is saved, but no old one can be deleted. etcd has no such code. */
+  public static final int RETENTION_STOPPED = 7;
+
   public static final int BAD_ARGUMENTS = 128;
 
   private Exit() {}

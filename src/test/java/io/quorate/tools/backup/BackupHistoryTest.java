@@ -20,6 +20,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
 import io.quorate.server.TestMember;
+import io.quorate.tools.cli.Exit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -405,7 +406,8 @@ class BackupHistoryTest extends BackupFixture {
     put("a", "1");
     long revision = put("a", "2");
     client.compact(revision, true).toCompletableFuture().join();
-    backUp();
+    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint))
+        .isEqualTo(Exit.RETENTION_STOPPED);
     assertThat(text.toString()).contains("in the future; check the clocks");
     assertThat(last().revision()).isEqualTo(revision);
     assertThat(run("backup", "list", "--target=" + backups, "--max-age=1h")).isEqualTo(1);
@@ -416,7 +418,7 @@ class BackupHistoryTest extends BackupFixture {
     Backup ahead = backup(this::save, Clock.offset(Clock.systemUTC(), Duration.ofDays(365)));
     ahead.run();
     put("a", "1");
-    backUp();
+    backUp("--keep=7");
     assertThat(text.toString()).contains("by a wrong clock");
     long revision = put("a", "2");
     ahead.backUp(new Retention.Flags(Optional.empty(), Optional.empty()));

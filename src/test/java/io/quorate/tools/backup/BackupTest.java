@@ -18,6 +18,7 @@ import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
+import io.quorate.tools.cli.Exit;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.InvocationHandler;
@@ -250,7 +251,7 @@ class BackupTest extends BackupFixture {
             notes::add)
         .run();
     put("k0", "after");
-    backUp();
+    backUp("--keep=7");
 
     List<Chain> chains = Chain.of(files().list());
     assertThat(notes).isEmpty();
@@ -346,7 +347,7 @@ class BackupTest extends BackupFixture {
     assertThat(run("backup", "verify", "--target=" + backups, "--encryption-key-file=" + key))
         .as("%s", text)
         .isZero();
-    assertThat(text.toString()).startsWith("revisions ").endsWith(" are good\n");
+    assertThat(text.toString()).matches("((restoring .*\n)*revisions .* are good\n)+");
   }
 
   @Test
@@ -355,13 +356,15 @@ class BackupTest extends BackupFixture {
     String report = "--metrics-file=" + metrics;
     backUp();
     Files.delete(backups.resolve(RetentionFile.NAME));
-    backUp(report);
+    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, report))
+        .isEqualTo(Exit.RETENTION_STOPPED);
     assertThat(metrics).content().endsWith("\nquorate_backup_retention_stopped 1\n");
     backUp(report, "--keep-for=0");
     assertThat(metrics).content().endsWith("\nquorate_backup_retention_stopped 0\n");
     Files.writeString(backups.resolve(RetentionFile.NAME), "keep 1");
     long revision = put("a", "1");
-    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, report)).isOne();
+    assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, report))
+        .isEqualTo(Exit.RETENTION_STOPPED);
     assertThat(metrics).content().contains("_revision " + revision).endsWith("_stopped 1\n");
     assertThat(run("backup", "list", "--target=" + backups)).isZero();
     assertThat(restore(revision)).exists();

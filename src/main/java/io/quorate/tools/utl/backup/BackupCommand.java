@@ -95,6 +95,8 @@ public final class BackupCommand implements Callable<Integer> {
   /** Belongs to the present run. */
   private Optional<BackupPart> newest = Optional.empty();
 
+  private boolean isRetentionStopped;
+
   @Override
   public Integer call() {
     return StopSignal.interrupts(this::run);
@@ -121,8 +123,24 @@ public final class BackupCommand implements Callable<Integer> {
       if (every.isPresent()) {
         repeat(backup, clients, kept, TimeSpan.parse("--every", every.get()));
       } else {
-        backUp(backup, kept);
+        backUpOnce(backup, kept);
       }
+    }
+  }
+
+  /** A scheduler sees only the exit status, so a target that keeps growing has its own. */
+  private void backUpOnce(Backup backup, Retention.Flags kept) throws IOException {
+    try {
+      backUp(backup, kept);
+    } catch (IOException e) {
+      if (isRetentionStopped) {
+        throw new CommandException(Exit.RETENTION_STOPPED, String.valueOf(e.getMessage()));
+      }
+      throw e;
+    }
+    if (isRetentionStopped) {
+      throw new CommandException(
+          Exit.RETENTION_STOPPED, "the backup is saved, but no old one is deleted");
     }
   }
 
@@ -195,12 +213,12 @@ public final class BackupCommand implements Callable<Integer> {
   private Duration backUpAndExpire(Backup backup, Retention.Flags kept) throws IOException {
     BackupPart part = backup.backUp(kept);
     long beginNanos = System.nanoTime();
-    boolean isRetentionApplied = false;
+    isRetentionStopped = true;
     try {
-      isRetentionApplied = backup.expire(kept, part);
+      isRetentionStopped = !backup.expire(kept, part);
     } finally {
       if (metrics.isPresent()) {
-        MetricsFile.write(metrics.get(), newest.orElse(part), isRetentionApplied);
+        MetricsFile.write(metrics.get(), newest.orElse(part), !isRetentionStopped);
       }
     }
     return Duration.ofNanos(System.nanoTime() - beginNanos);
