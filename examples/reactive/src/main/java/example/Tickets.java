@@ -42,7 +42,12 @@ class Tickets {
   @PostMapping("/tickets/{desk}")
   Mono<Long> issue(@PathVariable String desk) {
     Mutex mutex = Mutex.of(client, "locks/" + desk, TTL);
-    return Locks.withLock(mutex, WAIT_MAX, held -> increment(desk, held).timeout(WORK_MAX));
+    return Mono.usingWhen(
+        Mono.fromSupplier(() -> mutex.acquisition(WAIT_MAX)),
+        lock ->
+            Mono.fromCompletionStage(lock::start)
+                .flatMap(held -> increment(desk, held).timeout(WORK_MAX)),
+        lock -> Mono.fromCompletionStage(lock::release));
   }
 
   private Mono<Long> increment(String desk, Mutex.Held held) {

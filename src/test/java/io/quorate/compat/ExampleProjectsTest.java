@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /** What can be checked of the examples without building them, as {@link ExamplesIT} does. */
 class ExampleProjectsTest {
-  static final List<String> NAMES = List.of("plain", "pekko", "spring", "reactive");
+  static final List<String> NAMES = List.of("scheduler", "pekko", "spring", "reactive");
 
   private static final int README_LINES_MAX = 12;
 

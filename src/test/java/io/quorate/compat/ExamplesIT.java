@@ -22,12 +22,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Builds the projects in {@code examples} outside this tree, with a local repository that has only
@@ -48,18 +52,28 @@ class ExamplesIT {
 
   /** How many keys the examples keep alive under each prefix. */
   private static final Map<String, Integer> CLAIMS =
-      Map.of("workers/", 1, "pekko/services/", 2, "pekko/leases/", 1, "service/leader/", 1);
+      Map.of(
+          "scheduler/instances/",
+          1,
+          "pekko/services/",
+          2,
+          "pekko/leases/",
+          1,
+          "service/leader/",
+          1);
 
   @TempDir static Path folder;
+  private static LocalRepository repository;
 
   private final HttpClient http = HttpClient.newHttpClient();
   private final List<Process> processes = new ArrayList<>();
   private List<ServerProcess> members = List.of();
   private URI service;
+  private int schedulerChars;
 
   @BeforeAll
   static void build() throws Exception {
-    LocalRepository repository = LocalRepository.create(folder);
+    repository = LocalRepository.create(folder);
     for (String example : ExampleProjectsTest.NAMES) {
       Path copy = ThirdPartyClientsIT.copyOf(Path.of("examples", example), folder.resolve(example));
       assertThat(repository.maven(copy, "package"))
@@ -73,6 +87,33 @@ class ExamplesIT {
       process.destroyForcibly().waitFor();
     }
     members.forEach(ServerProcess::close);
+  }
+
+  /** The report must name the evidence of each bug. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Txn.when(held.guard()) | Txn.when() | a former holder | it had lost scheduler/shards/
+          if (!work( | await(job.ack()); if (!work( | jobs that never ran | comparison failed
+          settings.get(PRICE).orElse(0L) | 1 | at a stale | put scheduler/settings/price = 2
+          """)
+  void chaosTestOfTheSchedulerFindsItsBugs(
+      String right, String wrong, String failure, String evidence, @TempDir Path temporary)
+      throws Exception {
+    Path copy =
+        ThirdPartyClientsIT.copyOf(Path.of("examples/scheduler"), temporary.resolve("copy"));
+    Path source = copy.resolve("src/main/java/example/Scheduler.java");
+    Files.writeString(source, Files.readString(source).replace(right, wrong));
+    String output =
+        repository.maven(
+            copy, "test", "-Dmaven.test.failure.ignore", "-DargLine=-Djava.io.tmpdir=" + temporary);
+    assertThat(output).contains(failure);
+    try (Stream<Path> reports =
+        Files.find(temporary, 2, (file, _) -> file.endsWith("report.html"))) {
+      assertThat(reports.findFirst().orElseThrow()).content().contains(failure, evidence);
+    }
   }
 
   @Test
@@ -106,7 +147,7 @@ class ExamplesIT {
 
   private void startExamples(String endpoints) throws IOException {
     List<Integer> ports = FreePorts.find(3);
-    start("plain", Map.of(), endpoints, "alice");
+    start("scheduler", Map.of(), endpoints, "alice");
     for (int port : ports.subList(0, 2)) {
       start("pekko", Map.of("QUORATE_ENDPOINTS", endpoints, "MANAGEMENT_PORT", "" + port));
     }
@@ -133,13 +174,24 @@ class ExamplesIT {
 
   /** Waits until each example shows the greeting anew, and the service is healthy and leads. */
   private void awaitGreeting(String greeting) throws IOException {
-    awaitOutput("plain", greeting + " from alice, one of 1");
+    await().pollInterval(Duration.ofSeconds(1)).until(() -> hasRunJob(greeting));
     awaitOutput("pekko", "the singleton says " + greeting);
     awaitService(() -> {
       assertThat(get("/flags/greeting")).isEqualTo(greeting);
       assertThat(get("/leader")).isEqualTo("true");
       assertThat(get("/actuator/health")).contains("\"members\":3").doesNotContain("DOWN");
     });
+  }
+
+  /** Submits another job with this name, unless the scheduler has run one since the last check. */
+  private boolean hasRunJob(String job) throws IOException {
+    String log = log("scheduler");
+    if (log.substring(schedulerChars).contains("ran " + job)) {
+      schedulerChars = log.length();
+      return true;
+    }
+    processes.getFirst().outputWriter().append(job).append('\n').flush();
+    return false;
   }
 
   private static void awaitService(ThrowingRunnable assertion) throws IOException {

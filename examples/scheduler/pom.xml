@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>example</groupId>
-  <artifactId>plain</artifactId>
+  <artifactId>scheduler</artifactId>
   <version>1</version>
 
   <properties>
@@ -52,7 +52,7 @@
         <configuration>
           <archive>
             <manifest>
-              <mainClass>example.Worker</mainClass>
+              <mainClass>example.Scheduler</mainClass>
               <addClasspath>true</addClasspath>
               <classpathPrefix>lib</classpathPrefix>
             </manifest>
