@@ -529,6 +529,30 @@ tests:
           - labels: '{alertname="QuorateBackupTooOld", severity="warning", instance="host"}'
             value: 1
 
+  - name: a CronJob saves its backups, but deletes no old ones
+    interval: 1m
+    input_series:
+      - series: kube_cronjob_created{cronjob="quorate-backup", namespace="full"}
+        values: 0x80
+      - series: kube_job_status_start_time{job_name="quorate-backup-1", namespace="full"}
+        values: 0+60x80
+      - series: kube_job_status_failed{job_name="quorate-backup-1", namespace="full"}
+        values: 1x80
+      - series: kube_job_status_start_time{job_name="quorate-backup-1", namespace="once"}
+        values: 0x80
+      - series: kube_job_status_failed{job_name="quorate-backup-1", namespace="once"}
+        values: 1x80
+      - series: kube_job_status_start_time{job_name="quorate-backup-1", namespace="other"}
+        values: 0+60x80
+      - series: kube_job_status_failed{job_name="quorate-backup-1", namespace="other", reason="BackoffLimitExceeded"}
+        values: 1x80
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - labels: '{alertname="QuorateBackupRetentionStopped", severity="warning", namespace="full"}'
+            value: 1
+
   - name: a backup job deletes no old backups
     interval: 1m
     input_series:

@@ -272,10 +272,16 @@ groups:
     rules:
       - alert: QuorateBackupTooOld
         expr: |
-          time() - kube_cronjob_status_last_successful_time{cronjob="quorate-backup"} > 3600
-          or time() - kube_cronjob_created{cronjob="quorate-backup"} > 3600
-          unless on (namespace, cronjob)
-          kube_cronjob_status_last_successful_time{cronjob="quorate-backup"}
+          (
+            time() - kube_cronjob_status_last_successful_time{cronjob="quorate-backup"} > 3600
+            or time() - kube_cronjob_created{cronjob="quorate-backup"} > 3600
+            unless on (namespace, cronjob)
+            kube_cronjob_status_last_successful_time{cronjob="quorate-backup"}
+          ) unless on (namespace) (
+            time() - kube_job_status_start_time{job_name=~"quorate-backup-[0-9]+"} < 3600
+            and on (namespace, job_name)
+            kube_job_status_failed{reason!~"BackoffLimitExceeded|DeadlineExceeded|Evicted"} > 0
+          )
         for: 5m
         labels:
           severity: warning
@@ -284,6 +290,22 @@ groups:
             The last good backup of Quorate in {{ $labels.namespace }} is
             {{ $value | humanizeDuration }} old.
           runbook: docs/operate/runbook.md#quoratebackuptooold
+
+      # Only the CronJob's podFailurePolicy fails a job for another reason than these.
+      - alert: QuorateBackupRetentionStopped
+        expr: |
+          count by (namespace) (
+            time() - kube_job_status_start_time{job_name=~"quorate-backup-[0-9]+"} < 3600
+            and on (namespace, job_name)
+            kube_job_status_failed{reason!~"BackoffLimitExceeded|DeadlineExceeded|Evicted"} > 0
+          )
+        for: 70m
+        labels:
+          severity: warning
+          source: job
+        annotations:
+          summary: The backup job of Quorate in {{ $labels.namespace }} deletes no old backups.
+          runbook: docs/operate/runbook.md#quoratebackupretentionstopped
 
   # For "backup --metrics-file". Needs the node exporter.
   - name: quorate-backup-file

@@ -5,10 +5,13 @@ set -eu
 refuse() { echo "$*; see docs/operate/helm.md#root-password" >&2; exit 1; }
 
 # ctl reads one line, without the blanks around it.
-case $ETCDCTL_PASSWORD in
-  '' | ' '* | *' ' | *[[:cntrl:]]*)
-    refuse "the root password is empty, begins or ends with a blank, or has a line feed" ;;
-esac
+check_password() {
+  case $2 in
+    '' | ' '* | *' ' | *[[:cntrl:]]*)
+      refuse "the $1 password is empty, begins or ends with a blank, or has a line feed" ;;
+  esac
+}
+check_password root "$ETCDCTL_PASSWORD"
 
 # The deadline of the job bounds this loop.
 until status=$(quorate ctl "$@" auth status 2>&1); do
@@ -18,9 +21,12 @@ until status=$(quorate ctl "$@" auth status 2>&1); do
   esac
   sleep 2
 done
-case $status in *'Status: true'*) echo "$status"; exit ;; esac
 
 # The user exists if an earlier run was interrupted, or if authentication was disabled.
 set_password() { printf '%s\n' "$ETCDCTL_PASSWORD" | quorate ctl "$@" root --interactive=false; }
-set_password "$@" user add || set_password "$@" user passwd
-quorate ctl "$@" auth enable
+case $status in
+  *'Status: true'*) echo "$status" ;;
+  *)
+    set_password "$@" user add || set_password "$@" user passwd
+    quorate ctl "$@" auth enable ;;
+esac

@@ -1,8 +1,8 @@
 # Restores the first pod as a cluster of one, which the other pods join. It acts once: a pod that
 # loses its volume later must rejoin, and not begin a second cluster with old data. The last
-# arguments are the flags that connect.
+# arguments are the flags that connect. For a bucket, the claim is a temporary directory.
 set -euf
-pod=$1 url=$2 data=$3 claim=$4 file=$5 extra=$6
+pod=$1 url=$2 data=$3 claim=$4 target=$5 extra=$6
 shift 6
 cluster=${pod%-*}
 mark=$claim/.restored-$cluster
@@ -29,7 +29,7 @@ touch "$mark.part"
 rm -rf "$data/member.part"
 # An image that would not bump the revision by itself refuses --mark-compacted.
 # shellcheck disable=SC2086 # flags are words
-quorate utl backup restore --target="$claim/$file" --work-dir="${data%/*}" \
+quorate utl backup restore --target="$target" --work-dir="${data%/*}" \
   --name="$pod" --data-dir="$data" --initial-cluster="$pod=$url" \
   --initial-advertise-peer-urls="$url" --initial-cluster-token="$cluster" --mark-compacted $extra
 mv "$mark.part" "$mark"

@@ -145,9 +145,19 @@ The wildcard fits any number of pods.
 {{- $pods := printf "*.%s-peers.%s.svc" $name .Release.Namespace }}
 {{- $domain := print "." .Values.clusterDomain }}
 {{- $client := dict "id" "client" "cn" "quorate" "usages" (list "server auth") "ips" (list "127.0.0.1") "names" (list "localhost" $name $service (print $service $domain) $pods (print $pods $domain)) }}
+{{- $extra := include "quorate.extraHosts" . | fromJson }}
+{{- $_ := set $client "names" (concat $client.names $extra.names) }}
+{{- $_ = set $client "ips" (concat $client.ips $extra.ips) }}
 {{- $user := dict "id" "user" "cn" "quorate-user" "usages" (list "client auth") "ips" list "names" list }}
 {{- $peer := dict "id" "peer" "cn" "quorate-peer" "usages" (list "server auth" "client auth") "ips" list "names" (list $pods) }}
 {{- dict "client" (list $client $user) "peer" (list $peer) | toJson -}}
+{{- end -}}
+
+{{/* The names and addresses under which clients outside the cluster reach the service, in JSON. */}}
+{{- define "quorate.extraHosts" -}}
+{{- $service := .Values.service | default dict -}}
+{{- $ips := concat (.Values.tls.extraIpAddresses | default list) ($service.externalIPs | default list) (list $service.loadBalancerIP) -}}
+{{- dict "names" (.Values.tls.extraDnsNames | default list) "ips" (compact $ips | uniq) | toJson -}}
 {{- end -}}
 
 {{- define "quorate.scheme" -}}
@@ -273,7 +283,10 @@ those of the same name, since server-side apply refuses duplicates.
       key: {{ empty $rbac.existingSecret | ternary "password" $rbac.existingSecretPasswordKey | quote }}
 {{- end -}}
 
-{{/* A pod that runs a script with the flags that connect. Takes the context, a name and the script. */}}
+{{/*
+A pod that runs a script with the flags that connect. Takes the context, a name, optionally more
+variables, and the script.
+*/}}
 {{- define "quorate.script" -}}
 {{- $ := first . -}}
 {{- $tls := ne $.Values.tls.mode "none" -}}
@@ -298,6 +311,9 @@ containers:
     {{- if $.Values.auth.rbac.create }}
     env:
       {{- include "quorate.login" $ | nindent 6 }}
+      {{- if eq (len .) 4 }}
+      {{- index . 2 | trim | nindent 6 }}
+      {{- end }}
     {{- end }}
     resources:
       requests: {cpu: 100m, memory: 128Mi}
@@ -333,6 +349,9 @@ metadata:
   annotations:
     {{- include "quorate.annotations" (list $) | nindent 4 }}
     helm.sh/resource-policy: keep
+{{- if eq (last .) (include "quorate.tlsSecret" (list $ "client")) }}
+    quorate/extra-hosts: {{ include "quorate.extraHosts" $ | quote }}
+{{- end }}
 {{- if include "quorate.hasCluster" $ }}
     helm.sh/hook: pre-install,pre-upgrade
 {{- else }}

@@ -60,23 +60,37 @@ spec:
         - $(POD_NAME)
         - {{ $scheme }}://$(POD_NAME).{{ $name }}-peers.{{ .Release.Namespace }}.svc:2380
         - /var/lib/quorate/data
+        {{- $flags := $start.extraFlags | default list }}
+        {{- with $start.time }}{{ $flags = append $flags (print "--time=" .) }}{{ end }}
+        {{- if $start.existingClaim }}
         - /snapshots
-        - {{ $start.snapshotFilename | default "" | quote }}
-        - {{ $start.extraFlags | default list | join " " | quote }}
+        - {{ print "/snapshots/" ($start.snapshotFilename | default "") | quote }}
+        {{- else }}
+        - /tmp
+        - $(TARGET)
+        {{- $flags = concat (include "quorate.bucketFlags" . | fromYamlArray) $flags }}
+        {{- end }}
+        - {{ join " " $flags | quote }}
         {{- include "quorate.connect" . | nindent 8 }}
       env:
         - name: POD_NAME
           valueFrom:
             fieldRef:
               fieldPath: metadata.name
-        {{- if .Values.auth.rbac.create }}
+        {{- if not $start.existingClaim }}
+        {{- include "quorate.env" (list (include "quorate.backupVariables" .) .Values.backup.extraEnvVars) | trim | nindent 8 }}
+        {{- else if .Values.auth.rbac.create }}
         {{- include "quorate.login" . | nindent 8 }}
         {{- end }}
       resources: {{ toJson .Values.resources }}
       volumeMounts:
         - {name: data, mountPath: /var/lib/quorate}
         - {name: tmp, mountPath: /tmp}
+        {{- if $start.existingClaim }}
         - {name: snapshots, mountPath: /snapshots}
+        {{- else }}
+        - {name: backup, mountPath: /etc/quorate/backup, readOnly: true}
+        {{- end }}
         {{- if $tls }}
         - {name: user-tls, mountPath: /etc/quorate/user-tls, readOnly: true}
         {{- end }}
@@ -162,9 +176,16 @@ spec:
     {{- include "quorate.tlsVolume" (list . "peer") | nindent 4 }}
     {{- end }}
     {{- if $start.enabled }}
+    {{- if $start.existingClaim }}
     - name: snapshots
       persistentVolumeClaim:
-        claimName: {{ required "startFromSnapshot needs existingClaim" $start.existingClaim | quote }}
+        claimName: {{ $start.existingClaim | quote }}
+    {{- else }}
+    - name: backup
+      secret:
+        secretName: {{ .Values.backup.existingSecret | default (print $name "-backup") | quote }}
+        defaultMode: 0440
+    {{- end }}
     {{- if $tls }}
     {{- include "quorate.tlsVolume" (list . "user") | nindent 4 }}
     {{- end }}
@@ -188,6 +209,11 @@ spec:
 {{- if not (include "quorate.derivesHeap" .) }}
 - name: QUORATE_HEAP
   value: {{ include "quorate.heap" . }}
+{{- end }}
+{{- if .Values.metrics.dashboard.enabled }}
+{{- /* The dashboard shows latencies. */}}
+- name: ETCD_METRICS
+  value: extensive
 {{- end }}
 - name: QUORATE_JAVA_OPTS
   value: -XX:-CreateCoredumpOnCrash

@@ -61,14 +61,25 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
+      # A run that has saved its backup, but cannot delete old ones. The alerts tell it by its reason.
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: {operator: In, values: [7]}
       {{- /* An hour, plus half an hour for each GiB of the quota. */}}
       {{- $deadline := divf (include "quorate.quota" .) 1073741824 | ceil | int64 | mul 1800 | add 3600 }}
       activeDeadlineSeconds: {{ $backup.activeDeadlineSeconds | default $deadline | int64 }}
       template:
         metadata:
           labels: {{ include "quorate.jobLabels" (list . "backup") }}
+          {{- with $backup.podAnnotations }}
+          annotations: {{ toJson . }}
+          {{- end }}
         spec:
           restartPolicy: Never
+          {{- with $backup.priorityClassName }}
+          priorityClassName: {{ quote . }}
+          {{- end }}
           {{- with $backup.serviceAccountName }}
           serviceAccountName: {{ quote . }}
           {{- end }}
@@ -136,14 +147,7 @@ spec:
 - --target=/snapshots
 {{- else }}
 - --target=$(TARGET)
-- --s3-endpoint=$(ENDPOINT)
-{{- if $backup.serviceAccountName }}
-{{- /* For EKS Pod Identity. A web identity takes precedence. */}}
-- --s3-metadata-service
-{{- else }}
-- --s3-credentials-file=/etc/quorate/backup/credentials
-{{- end }}
-- --encryption-key-file=/etc/quorate/backup/key
+{{ include "quorate.bucketFlags" . }}
 {{- end }}
 - --keep={{ and $recovery.enabled $recovery.cronjob.snapshotHistoryLimit | default $backup.keep | int64 }}
 {{- /* The number 0 is a setting. */}}
@@ -154,6 +158,17 @@ spec:
 - --base-every={{ . }}
 {{- end }}
 {{ include "quorate.connect" . }}
+{{- end }}
+
+{{- define "quorate.bucketFlags" -}}
+- --s3-endpoint=$(ENDPOINT)
+{{- if .Values.backup.serviceAccountName }}
+{{- /* For EKS Pod Identity. A web identity takes precedence. */}}
+- --s3-metadata-service
+{{- else }}
+- --s3-credentials-file=/etc/quorate/backup/credentials
+{{- end }}
+- --encryption-key-file=/etc/quorate/backup/key
 {{- end }}
 
 {{- define "quorate.backupVariables" -}}

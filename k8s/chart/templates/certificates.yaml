@@ -37,6 +37,9 @@ metadata:
 spec:
   selfSigned: {}
 {{- range $authority, $certificates := $authorities }}
+{{- /* The peers keep their own CA, so that no other certificate of that issuer is a member's. */}}
+{{- $issuer := and (eq $authority "client") $.Values.tls.issuerRef }}
+{{- if not $issuer }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -63,6 +66,7 @@ metadata:
 spec:
   ca:
     secretName: {{ $name }}-{{ $authority }}-ca
+{{- end }}
 {{- range $certificates }}
 ---
 apiVersion: cert-manager.io/v1
@@ -85,8 +89,7 @@ spec:
   {{- with .ips }}
   ipAddresses: {{ toJson . }}
   {{- end }}
-  issuerRef:
-    name: {{ $name }}-{{ $authority }}
+  issuerRef: {{ $issuer | default (dict "name" (print $name "-" $authority)) | toJson }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -21,6 +21,38 @@
 {{- fail "set either auth.rbac.rootPassword or auth.rbac.existingSecret" }}
 {{- end }}
 
+{{- $users := list }}
+{{- range .Values.auth.users }}
+{{- if not $rbac.create }}{{ fail "auth.users needs auth.rbac.create" }}{{ end }}
+{{- if has .name $users }}{{ fail (printf "auth.users has %s twice" .name) }}{{ end }}
+{{- if and .noPassword (or .existingSecret (eq $.Values.tls.mode "none")) }}
+{{- fail (printf "the user %s has noPassword, which needs TLS and no existingSecret" .name) }}
+{{- end }}
+{{- $users = append $users .name }}
+{{- end }}
+
+{{- if and .Values.tls.issuerRef (ne .Values.tls.mode "certManager") }}
+{{- fail "tls.issuerRef needs tls.mode=certManager" }}
+{{- end }}
+{{- with and (eq .Values.tls.mode "generated") (lookup "v1" "Secret" .Release.Namespace (include "quorate.tlsSecret" (list . "client"))) }}
+{{- $issued := dig "metadata" "annotations" "quorate/extra-hosts" "" . }}
+{{- $secret := .metadata.name }}
+{{- range concat ($.Values.tls.extraDnsNames | default list) ($.Values.tls.extraIpAddresses | default list) }}
+{{- if not (contains (quote .) $issued) }}
+{{- fail (printf "the certificate in %s lacks %s; replace the certificates, see docs/operate/helm.md#certificates" $secret .) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- /* A bucket has no mark, so a first pod that lost its volume would begin a second cluster. */}}
+{{- with .Values.startFromSnapshot }}
+{{- if and .enabled (not .existingClaim) }}
+{{- if not $.Values.backup.enabled }}{{ fail "startFromSnapshot needs existingClaim, or backup.enabled for the bucket" }}{{ end }}
+{{- if gt (int $.Values.replicaCount) 1 }}{{ fail "restore from a bucket with replicaCount=1, and unset startFromSnapshot.enabled before you add members" }}{{ end }}
+{{- if .snapshotFilename }}{{ fail "startFromSnapshot.snapshotFilename needs existingClaim" }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{- with lookup "v1" "Secret" .Release.Namespace (print $name "-root") }}
 {{- if not $rbac.create }}
 {{- fail (printf "auth.rbac.create is false, but the cluster may still demand the password in the secret %s-root; run \"quorate ctl auth disable\", and delete the secret" $name) }}

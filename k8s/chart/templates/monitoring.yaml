@@ -27,6 +27,10 @@ spec:
 {{- $rules := .Files.Get "files/alerts.yml" }}
 {{- $rules = replace "job=~\"quorate-etcd.*\"" (printf "job=%q%s" $job $here) $rules }}
 {{- $rules = replace "cronjob=\"quorate-backup\"" (printf "cronjob=\"%s-backup\"%s" $name $here) $rules }}
+{{- $rules = replace "job_name=~\"quorate-backup-[0-9]+\"" (printf "job_name=~\"%s-backup-[0-9]+\"%s" $name $here) $rules }}
+{{- with $metrics.prometheusRule.runbookUrl }}
+{{- $rules = replace "runbook: docs/operate/runbook.md" (print "runbook_url: " .) $rules }}
+{{- end }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -36,7 +40,11 @@ spec:
   groups:
     {{- range required "files/alerts.yml has no rules" (fromYaml $rules).groups }}
     {{- if or (eq .name "quorate") (and (eq .name "quorate-backup-job") (or $.Values.backup.enabled $.Values.disasterRecovery.enabled)) }}
-    {{- list . | toYaml | nindent 4 }}
+    {{- $enabled := list }}
+    {{- range .rules }}
+    {{- if not (get ($metrics.prometheusRule.disabled | default dict) .alert) }}{{ $enabled = append $enabled . }}{{ end }}
+    {{- end }}
+    {{- list (set . "rules" $enabled) | toYaml | nindent 4 }}
     {{- end }}
     {{- end }}
 {{- end }}

@@ -22,6 +22,10 @@ that all renderings are alike. The pods wait for their secrets, so the job need 
 {{- $secrets = append $secrets (print (include "quorate.name" .) "-root") }}
 {{- $passwords = list (include "quorate.secretOnce" (list . (last $secrets)) | fromYaml) }}
 {{- end }}
+{{- range include "quorate.userSecrets" . | fromJsonArray }}
+{{- $secrets = append $secrets . }}
+{{- $passwords = append $passwords (include "quorate.secretOnce" (list $ .) | fromYaml) }}
+{{- end }}
 
 {{- if and $secrets (not (include "quorate.rendersSecrets" .)) }}
 apiVersion: v1

@@ -13,6 +13,11 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 0
+      # A run that has saved its backup, but cannot delete old ones. The alerts tell it by its reason.
+      podFailurePolicy:
+        rules:
+          - action: FailJob
+            onExitCodes: {operator: In, values: [7]}
       # A backup fails by itself when it stops making progress. This only ends a pod that cannot
       # start, which would block all later ones. Allow an hour, plus half an hour for each GiB of
       # the quota.

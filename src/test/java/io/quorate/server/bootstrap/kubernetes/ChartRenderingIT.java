@@ -106,13 +106,14 @@ class ChartRenderingIT {
     assertThat(groups).hasSize(2);
     for (Node group : groups) {
       String name = group.at("name").text();
-      String selector = name.equals("quorate") ? "job=\"" + job : "cronjob=\"store-backup";
+      String selector =
+          name.equals("quorate") ? "job=\"" + job : "(cronjob=|job_name=~)\"store-backup";
       assertThat(group.items("rules"))
           .hasSameSizeAs(source.item("name", name).items("rules"))
           .allSatisfy(rule ->
               assertThat(rule.at("expr").text())
-                  .contains(selector + "\", namespace=\"quorate-ns\"")
-                  .doesNotContain("job=~", "\"quorate-backup\""));
+                  .containsPattern(selector + "[^\"]*\", namespace=\"quorate-ns\"")
+                  .doesNotContain("job=~", "\"quorate-backup"));
     }
     String json = Node.only(chart, "ConfigMap").at("data", "quorate-ns.store.json").text();
     Node dashboard = Node.documents("dashboard", json).get(0);
@@ -124,6 +125,36 @@ class ChartRenderingIT {
           .isEqualTo("label_values(up{job=\"%s\", namespace=\"quorate-ns\"}, %s)", job, label);
     }
     assertThat(job).startsWith("quorate-etcd");
+  }
+
+  @Test
+  void alertsCanBeDisabledAndLinkedAndTheDashboardGetsLatencies() {
+    List<Node> chart =
+        helm.template(
+            "--set",
+            "metrics.dashboard.enabled=true,metrics.prometheusRule.enabled=true,"
+                + "metrics.prometheusRule.disabled.QuorateMemberDown=true,"
+                + "metrics.prometheusRule.runbookUrl=https://example.org/r");
+    assertThat(Node.only(chart, "PrometheusRule").value().toString())
+        .contains("runbook_url=https://example.org/r#quoratenoleader")
+        .doesNotContain("QuorateMemberDown");
+    assertThat(Node.only(chart, "StatefulSet").value().toString())
+        .contains("name=ETCD_METRICS, value=extensive");
+  }
+
+  @Test
+  void existingIssuerSignsNoPeerCertificate() {
+    Map<String, String> chart =
+        leaves(
+            helm.template(
+                "--set",
+                "tls.mode=certManager,tls.issuerRef.name=company,tls.issuerRef.kind=ClusterIssuer,"
+                    + "tls.extraDnsNames[0]=store.example.org,service.loadBalancerIP=192.0.2.1"));
+    assertThat(chart)
+        .containsEntry("Certificate/quorate-client-tls.spec.issuerRef.name", "company")
+        .containsEntry("Certificate/quorate-user-tls.spec.issuerRef.kind", "ClusterIssuer")
+        .containsEntry("Certificate/quorate-peer-tls.spec.issuerRef.name", "quorate-peer")
+        .containsValues("store.example.org", "192.0.2.1");
   }
 
   @Test
