@@ -50,7 +50,7 @@ public record Watch(
    * and must not block.
    */
   public interface Monitor {
-    /** Ignores both events. */
+    /** Ignores all events. */
     Monitor NONE = new Monitor() {};
 
     /** The watch has lost its member, so that changes may be late. */
@@ -58,6 +58,9 @@ public record Watch(
 
     /** The watch has resumed, and has signalled everything that happened in the meantime. */
     default void onCaughtUp() {}
+
+    /** No member has answered for the call timeout. The list starts over. */
+    default void onListFailed(ClientException.Unavailable why) {}
 
     /**
      * A revision arrives in several messages, and is held in memory until it is complete. Cancel

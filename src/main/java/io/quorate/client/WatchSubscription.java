@@ -126,6 +126,9 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
         || failure instanceof ClientException.Unavailable) {
       // The revision of the first page is compacted, or no member responds: list again.
       retryLater(this::startListing);
+      if (failure instanceof ClientException.Unavailable why) {
+        monitor.onListFailed(why);
+      }
     } else {
       fail(failure == null ? new ClientException.Closed() : failure);
     }

@@ -5,12 +5,10 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Txn;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.Watcher;
 import io.quorate.client.flow.LatestValue;
-import io.quorate.client.flow.Timers;
 import io.quorate.client.recipe.Cache.Standing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,8 +52,6 @@ public abstract sealed class AbstractCache<V> implements AutoCloseable permits C
    */
   private static final Duration BOOKMARK_AFTER = Duration.ofMillis(500);
 
-  private static final Duration PROBE_EVERY = Duration.ofSeconds(1);
-
   private final CompletableFuture<Void> opened = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final CompletableFuture<Watcher> watcher = new CompletableFuture<>();
@@ -82,23 +78,9 @@ public abstract sealed class AbstractCache<V> implements AutoCloseable permits C
       Client client, Interval keys, C self) {
     Watch watch = Watch.of(keys).withList().quiet(BOOKMARK_AFTER);
     watcher.complete(Watcher.of(client.monitoredWatch(watch, new Feed()), this::accept, this::end));
-    probe(client);
     RecipeFuture<C> result = new RecipeFuture<>(this::close);
     var _ = opened.whenComplete((_, why) -> result.settle(self, why));
     return result;
-  }
-
-  /** A watch waits for a member forever, and a long list is no failure. A read tells them apart. */
-  private void probe(Client client) {
-    client
-        .txn(Txn.when())
-        .whenComplete((_, why) -> {
-          if (why == null) {
-            Timers.limit(opened, PROBE_EVERY, () -> probe(client));
-          } else if (opened.completeExceptionally(ClientException.unwrap(why))) {
-            end(ClientException.unwrap(why));
-          }
-        });
   }
 
   /** Publishes {@code view} of the content, whenever the keys or the state have changed. */
@@ -304,6 +286,13 @@ public abstract sealed class AbstractCache<V> implements AutoCloseable permits C
     @Override
     public void onCaughtUp() {
       setInterrupted(false);
+    }
+
+    @Override
+    public void onListFailed(ClientException.Unavailable why) {
+      if (!opened.isDone()) {
+        end(why);
+      }
     }
   }
 }

@@ -79,8 +79,15 @@ class SlowLinkTest {
     client.stream(Range.prefix("k/")).subscribe(keys);
     await().until(keys::isOver);
     assertThat(keys.items()).hasSize(12);
+    assertThat(member.count(RpcMethods.RANGE)).isEqualTo(1);
+  }
+
+  @Test
+  void cacheOpensAlthoughOtherResponsesWaitBehindItsList() {
+    write(12);
+    member.on(RpcMethods.TXN, call -> {});
     assertThat(Stages.get(Cache.open(client, "k/")).snapshot().keys()).hasSize(12);
-    assertThat(member.count(RpcMethods.RANGE)).isEqualTo(2);
+    assertThat(member.count(RpcMethods.RANGE)).isEqualTo(1);
   }
 
   @Test
