@@ -1,5 +1,8 @@
 package io.quorate.base;
 
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Finds bytes in keys. A client chooses both, and each may have a megabyte, so this takes linear
  * time, by the algorithm of Knuth, Morris and Pratt. Immutable.
@@ -12,9 +15,11 @@ public final class BytePattern {
   private final boolean ignoresCase;
   // For each number of matched bytes, how many of them still match after a mismatch.
   private final int[] fallback;
+  // Null unless case is ignored and the pattern is not ASCII.
+  private final @Nullable BytePattern folded;
 
   /**
-   * @param ignoresCase whether ASCII letters match in either case
+   * @param ignoresCase whether letters match in either case; in {@link #endIn}, only those of ASCII
    */
   public BytePattern(Bytes pattern, boolean ignoresCase) {
     this.pattern = pattern;
@@ -23,6 +28,24 @@ public final class BytePattern {
     for (int i = 1; i < pattern.size(); i++) {
       fallback[i + 1] = matchedAfter(fallback[i], pattern.at(i));
     }
+    boolean isAscii = IntStream.range(0, pattern.size()).allMatch(i -> pattern.at(i) >= 0);
+    this.folded = ignoresCase && !isAscii ? new BytePattern(folded(pattern), false) : null;
+  }
+
+  /** Whether a match begins at {@code from} or later. */
+  public boolean isIn(Bytes key, int from) {
+    return endIn(key, from) != ABSENT
+        || (folded != null && folded.isIn(folded(key.slice(from, key.size())), 0));
+  }
+
+  /** Unicode's simple case folding of the parts that are UTF-8. */
+  private static Bytes folded(Bytes bytes) {
+    int[] points =
+        RawText.of(bytes.unsafeArray())
+            .codePoints()
+            .map(point -> Character.toLowerCase(Character.toUpperCase(point)))
+            .toArray();
+    return Bytes.wrap(RawText.bytes(new String(points, 0, points.length)));
   }
 
   /** The index after the first match that begins at {@code from} or later, or {@link #ABSENT}. */

@@ -56,11 +56,7 @@ public record KeyListing(
 
   /** A search in {@code keys}, which are some of {@link #rest}. */
   public Page search(StoreView view, KeyRange keys, BytePattern pattern) {
-    return read(
-        view,
-        keys,
-        key -> pattern.endIn(key, prefix.size()) != BytePattern.ABSENT,
-        key -> BytePattern.ABSENT);
+    return read(view, keys, key -> pattern.isIn(key, prefix.size()), key -> BytePattern.ABSENT);
   }
 
   /**

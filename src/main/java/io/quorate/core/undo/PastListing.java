@@ -44,7 +44,7 @@ public final class PastListing {
           listing.rest(),
           entry -> {
             Bytes key = entry.key();
-            if (entry.wasDeleted() && part.endIn(key, skipped) != BytePattern.ABSENT) {
+            if (entry.wasDeleted() && part.isIn(key, skipped)) {
               int end = levelEnd.apply(key);
               KeyListing.Item item =
                   end == BytePattern.ABSENT

@@ -77,7 +77,7 @@ public record PastRange(
             if (kv.createRevision() <= revision
                 && revision < entry.until()
                 && page.admits(entry.key())
-                && pattern.endIn(entry.key(), 0) != BytePattern.ABSENT) {
+                && pattern.isIn(entry.key(), 0)) {
               // A later version proves that the key existed. Older ones follow, and replace it.
               SizedPair pair =
                   kv.modRevision() <= revision

@@ -28,9 +28,7 @@ public final class Secrets {
     Bytes object = CompressedObject.unwrap(value);
     return SECRET_KEY.matcher(new String(key.unsafeArray(), ISO_8859_1)).find()
         || object.startsWith(PROTOBUF)
-        || (!object.startsWith(ANY_PROTOBUF)
-            && KIND.endIn(object, 0) != BytePattern.ABSENT
-            && isSecretInJson(object));
+        || (!object.startsWith(ANY_PROTOBUF) && KIND.isIn(object, 0) && isSecretInJson(object));
   }
 
   private static boolean isSecretInJson(Bytes value) {

@@ -115,7 +115,7 @@ public final class KeyScan {
     BytePattern part = new BytePattern(bytes(request.getPart()), request.getIgnoreCase());
     SearchResponse.Builder response = SearchResponse.newBuilder().setHeader(scan.header);
     scan.run(pair -> {
-      if (part.endIn(bytes(pair.getKey()), scan.prefix.size()) != BytePattern.ABSENT) {
+      if (part.isIn(bytes(pair.getKey()), scan.prefix.size())) {
         response.addKeys(summary(pair, -1));
         scan.page.add(pair.getKey().size());
       }
