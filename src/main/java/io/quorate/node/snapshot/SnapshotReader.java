@@ -224,7 +224,7 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
                 return false;
               }
               chunk.add(row);
-              bytes[0] += row.countedBytes();
+              bytes[0] += row.storedBytes();
               return true;
             },
             () -> bytes[0] < chunkBytes);
