@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * @param timeouts the time-outs of calls
  * @param routing which members get the calls
  * @param ioThreads the number of I/O threads
+ * @param userAgent the name of the program in each call
  */
 public record ChannelSettings(
     List<Endpoint> endpoints,
@@ -24,20 +25,29 @@ public record ChannelSettings(
     Optional<Credentials> credentials,
     Timeouts timeouts,
     Routing routing,
-    int ioThreads) {
+    int ioThreads,
+    String userAgent) {
   /** The settings for these endpoints and no others, with one I/O thread. */
   public ChannelSettings(
       List<Endpoint> endpoints,
       TlsSettings tls,
       Optional<Credentials> credentials,
       Timeouts timeouts) {
-    this(endpoints, Optional.empty(), tls, credentials, timeouts, Routing.ENDPOINTS, 1);
+    this(
+        endpoints,
+        Optional.empty(),
+        tls,
+        credentials,
+        timeouts,
+        Routing.ENDPOINTS,
+        1,
+        "quorate-client");
   }
 
   /** Returns a copy with other endpoints. */
   public ChannelSettings withEndpoints(List<Endpoint> other) {
     return new ChannelSettings(
-        other, Optional.empty(), tls, credentials, timeouts, routing, ioThreads);
+        other, Optional.empty(), tls, credentials, timeouts, routing, ioThreads, userAgent);
   }
 
   /** Returns a copy for calls about the member at {@code endpoint}. */
@@ -48,40 +58,49 @@ public record ChannelSettings(
   /** Returns a copy that finds its endpoints in DNS. */
   public ChannelSettings with(SrvQuery query) {
     return new ChannelSettings(
-        List.of(), Optional.of(query), tls, credentials, timeouts, routing, ioThreads);
+        List.of(), Optional.of(query), tls, credentials, timeouts, routing, ioThreads, userAgent);
   }
 
   /** Returns a copy with other TLS settings. */
   public ChannelSettings with(TlsSettings other) {
     return new ChannelSettings(
-        endpoints, discovery, other, credentials, timeouts, routing, ioThreads);
+        endpoints, discovery, other, credentials, timeouts, routing, ioThreads, userAgent);
   }
 
   /** Returns a copy that authenticates as a user. */
   public ChannelSettings with(Credentials who) {
     return new ChannelSettings(
-        endpoints, discovery, tls, Optional.of(who), timeouts, routing, ioThreads);
+        endpoints, discovery, tls, Optional.of(who), timeouts, routing, ioThreads, userAgent);
   }
 
   /** The same without a user. */
   public ChannelSettings withoutCredentials() {
     return new ChannelSettings(
-        endpoints, discovery, tls, Optional.empty(), timeouts, routing, ioThreads);
+        endpoints, discovery, tls, Optional.empty(), timeouts, routing, ioThreads, userAgent);
   }
 
   /** Returns a copy with other time-outs. */
   public ChannelSettings with(Timeouts other) {
-    return new ChannelSettings(endpoints, discovery, tls, credentials, other, routing, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, other, routing, ioThreads, userAgent);
   }
 
   /** Returns a copy whose calls go to other members. */
   public ChannelSettings with(Routing other) {
-    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, other, ioThreads);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, timeouts, other, ioThreads, userAgent);
   }
 
   /** Returns a copy with {@code count} I/O threads. */
   public ChannelSettings withThreads(int count) {
-    return new ChannelSettings(endpoints, discovery, tls, credentials, timeouts, routing, count);
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, timeouts, routing, count, userAgent);
+  }
+
+  /** Returns a copy for another program. */
+  public ChannelSettings withUserAgent(String name) {
+    return new ChannelSettings(
+        endpoints, discovery, tls, credentials, timeouts, routing, ioThreads, name);
   }
 
   /** Which members get the calls. */

@@ -39,7 +39,7 @@ final class Dialer {
   private final IoThreads threads;
   private final ClientTls tls;
   private final Supplier<@Nullable String> token;
-  private final ChannelSettings.Routing routing;
+  private final ChannelSettings settings;
 
   /**
    * Each thread ends with its task, so there is nothing to close. The common pool would not do: the
@@ -63,11 +63,11 @@ final class Dialer {
       IoThreads threads,
       ClientTls tls,
       Supplier<@Nullable String> token,
-      ChannelSettings.Routing routing) {
+      ChannelSettings settings) {
     this.threads = threads;
     this.tls = tls;
     this.token = token;
-    this.routing = routing;
+    this.settings = settings;
   }
 
   /** Runs {@code work}, which may block, on a thread of its own; false if there are too many. */
@@ -87,7 +87,12 @@ final class Dialer {
     EventLoop loop = threads.nextLoop();
     Http2ClientConnection connection =
         new Http2ClientConnection(
-            listener, routing, new RequestHeaders(endpoint), token, loop, threads.clock());
+            listener,
+            settings.routing(),
+            new RequestHeaders(endpoint, settings.userAgent()),
+            token,
+            loop,
+            threads.clock());
     Dial dial = new Dial(endpoint, loop, connection);
     if (!endpoint.isTls() && NetUtil.isValidIpV4Address(endpoint.host())) {
       dial.prepare();

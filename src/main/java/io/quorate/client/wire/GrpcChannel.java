@@ -64,7 +64,7 @@ public final class GrpcChannel implements AutoCloseable {
     this.tokens = new AuthTokens(settings.credentials(), this);
     this.attemptNanos = settings.timeouts().attempt().toNanos();
     this.callNanos = settings.timeouts().call().toNanos();
-    Dialer dialer = new Dialer(threads, tls, tokens::token, settings.routing());
+    Dialer dialer = new Dialer(threads, tls, tokens::token, settings);
     this.balancer = new LoadBalancer(threads, dialer, settings, tokens, listeners);
   }
 

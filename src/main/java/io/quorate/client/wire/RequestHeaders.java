@@ -19,10 +19,12 @@ final class RequestHeaders {
 
   private final AsciiString scheme;
   private final AsciiString authority;
+  private final String userAgent;
   private final Map<String, Http2Headers> cached = new HashMap<>();
   private @Nullable String token;
 
-  RequestHeaders(Endpoint endpoint) {
+  RequestHeaders(Endpoint endpoint, String userAgent) {
+    this.userAgent = userAgent;
     this.scheme = AsciiString.of(endpoint.isTls() ? "https" : "http");
     this.authority = AsciiString.of(endpoint.authority());
   }
@@ -46,13 +48,7 @@ final class RequestHeaders {
   private Http2Headers make(RpcMethod<?, ?> method) {
     List<String> more =
         new ArrayList<>(
-            List.of(
-                "content-type",
-                "application/grpc",
-                "te",
-                "trailers",
-                "user-agent",
-                "quorate-client"));
+            List.of("content-type", "application/grpc", "te", "trailers", "user-agent", userAgent));
     more.addAll(method.metadata());
     if (token != null && !token.equals(AuthTokens.NONE)) {
       more.addAll(List.of("token", token));

@@ -32,7 +32,7 @@ class Http2ClientConnectionTest {
       new Http2ClientConnection(
           new IgnoringListener(),
           ChannelSettings.Routing.ENDPOINTS,
-          new RequestHeaders(MEMBER),
+          new RequestHeaders(MEMBER, "test"),
           () -> null,
           channel.eventLoop(),
           ClientClock.SYSTEM);

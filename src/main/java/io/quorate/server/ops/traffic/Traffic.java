@@ -34,6 +34,9 @@ public final class Traffic implements MethodTable.Interceptor {
   private static final int ROWS_MAX = 100;
   private static final int USER_CHARS_MAX = 128;
 
+  /** The user agent whose reads are not counted, since it displays the load. */
+  private static final String CONSOLE = "quorate-console";
+
   private final long slowNanos;
   private final Function<RequestContext, String> users;
   private final SlowCallLog slowCalls = new SlowCallLog();
@@ -70,7 +73,7 @@ public final class Traffic implements MethodTable.Interceptor {
 
   private void count(RequestContext call, String user, FirstKey key, Tally load, long nowNanos) {
     LoadWindow window = counting.get();
-    if (window == null) {
+    if (window == null || (!key.isWrite() && CONSOLE.equals(call.metadata("user-agent")))) {
       return;
     }
     if (window.isUnread(nowNanos)) {
