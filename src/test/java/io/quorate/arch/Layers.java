@@ -362,6 +362,7 @@ final class Layers {
               "tools.console",
               Set.of(
                   "base",
+                  "net.x509",
                   "tools.revert",
                   "platform.html",
                   "storage.values",

@@ -35,9 +35,17 @@ final class AccessView {
         .flag("truncated", Math.max(users.size(), roles.size()) > NAMES_MAX);
   }
 
-  /** The roles of the console's user, which any user may read. */
+  /** What the console's user may do: everything, or what its roles allow. */
   static Json own(Cluster cluster) {
     BlockingChannel link = cluster.any();
+    try {
+      link.call(RpcMethods.ROLE_LIST, AuthRoleListRequest.getDefaultInstance());
+      return new Json().flag("root", true);
+    } catch (Failure e) {
+      if (e.code() != Failure.Code.DENIED) {
+        throw e;
+      }
+    }
     List<String> names =
         cluster.user().stream()
             .map(user -> AuthUserGetRequest.newBuilder().setName(user).build())

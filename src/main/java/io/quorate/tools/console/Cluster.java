@@ -1,5 +1,6 @@
 package io.quorate.tools.console;
 
+import io.quorate.base.RawText;
 import io.quorate.client.Client;
 import io.quorate.client.ClientBuilder;
 import io.quorate.client.ConnectionState;
@@ -10,8 +11,14 @@ import io.quorate.client.wire.ChannelSettings.Timeouts;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.TlsFiles;
+import io.quorate.net.x509.CertificateNames;
+import io.quorate.net.x509.Pem;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.ctl.session.Connector.Target;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +31,11 @@ final class Cluster implements AutoCloseable {
   /** The time-out of a scan or a defragmentation. Both fail sooner if their member does. */
   static final Duration LONG_CALL_MAX = ClientBuilder.TIMEOUT_MAX;
 
+  /** Members leave its reads out of the load that they report. */
+  private static final String USER_AGENT = "quorate-console";
+
   private final Target target;
+  private final Optional<String> user;
   private final BlockingChannel any;
   private final Map<Endpoint, BlockingChannel> members = new HashMap<>();
 
@@ -35,7 +46,8 @@ final class Cluster implements AutoCloseable {
    */
   Cluster(Target target) {
     this.target = target;
-    ChannelSettings given = target.settings();
+    ChannelSettings given = target.settings().withUserAgent(USER_AGENT);
+    this.user = given.credentials().map(Credentials::user).or(this::commonName);
     Duration call = given.timeouts().call();
     // A client of endpoints without TLS would follow the member list to others without.
     boolean syncs = !target.wantsTls() || given.endpoints().stream().allMatch(Endpoint::isTls);
@@ -69,7 +81,22 @@ final class Cluster implements AutoCloseable {
   }
 
   Optional<String> user() {
-    return target.settings().credentials().map(Credentials::user);
+    return user;
+  }
+
+  /** The user of calls without a token. */
+  private Optional<String> commonName() {
+    if (!target.token().isEmpty() || tls().identity().isEmpty()) {
+      return Optional.empty();
+    }
+    Path file = tls().identity().get().certificate();
+    try {
+      String pem = RawText.of(Files.readAllBytes(file));
+      return Optional.of(CertificateNames.commonName(Pem.chain(pem).getFirst()))
+          .filter(name -> !name.isEmpty());
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalArgumentException("cannot read " + file + ": " + e.getMessage(), e);
+    }
   }
 
   /** See {@link Target#usable}. */
@@ -108,7 +135,11 @@ final class Cluster implements AutoCloseable {
       throw new Failure(Code.UNAVAILABLE, "the connection was closed");
     }
     ChannelSettings settings =
-        target.settings().directTo(endpoint).with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
+        target
+            .settings()
+            .withUserAgent(USER_AGENT)
+            .directTo(endpoint)
+            .with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
     return members.computeIfAbsent(
         endpoint, same -> link(any.channel().openSibling(settings), true));
   }

@@ -8,6 +8,7 @@ import io.quorate.tools.values.Format;
 import io.quorate.tools.values.LineDiff;
 import io.quorate.tools.values.LineDiff.Line;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -16,6 +17,9 @@ final class Difference {
   private static final int COMPARED_LINES_MAX = 100_000;
   private static final int SHOWN_LINES_MAX = 2_000;
   private static final int LINE_CHARS_MAX = 2_000;
+
+  /** What a longer line keeps before its first change. */
+  private static final int LEAD_CHARS = 80;
 
   private Difference() {}
 
@@ -92,7 +96,7 @@ final class Difference {
           shown.add(new Json().text("op", "@").number("skipped", skipped));
           skipped = 0;
         }
-        shown.add(line(all.get(at)));
+        shown.add(line(all.get(at), counterpart(all, at)));
         isCut |= all.get(at).text().length() > LINE_CHARS_MAX;
       }
     }
@@ -102,7 +106,27 @@ final class Difference {
         .objects("lines", shown);
   }
 
-  private static Json line(Line line) {
+  /** The text that replaces a removed line, or that an added one replaces; else its own. */
+  private static String counterpart(List<Line> all, int at) {
+    int first = at;
+    while (first > 0 && all.get(at).op() != ' ' && all.get(first - 1).op() != ' ') {
+      first--;
+    }
+    List<Line> hunk =
+        all.subList(first, all.size()).stream()
+            .limit(2L * SHOWN_LINES_MAX)
+            .takeWhile(line -> line.op() != ' ')
+            .toList();
+    char op = all.get(at).op();
+    return hunk.stream()
+        .filter(line -> line.op() != op)
+        .skip(all.subList(first, at).stream().filter(line -> line.op() == op).count())
+        .findFirst()
+        .orElse(all.get(at))
+        .text();
+  }
+
+  private static Json line(Line line, String counterpart) {
     Json json = new Json().text("op", String.valueOf(line.op()));
     if (line.op() != '+') {
       json.number("from", line.from() + 1);
@@ -110,6 +134,11 @@ final class Difference {
     if (line.op() != '-') {
       json.number("to", line.to() + 1);
     }
-    return json.text("text", SafeText.truncate(line.text(), LINE_CHARS_MAX));
+    String text = line.text();
+    int same = Math.max(0, Arrays.mismatch(text.toCharArray(), counterpart.toCharArray()));
+    if (Math.max(text.length(), counterpart.length()) > LINE_CHARS_MAX && same > 2 * LEAD_CHARS) {
+      text = "…" + text.substring(text.offsetByCodePoints(same, -LEAD_CHARS));
+    }
+    return json.text("text", SafeText.truncate(text, LINE_CHARS_MAX));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.RawText;
 import io.quorate.base.SafeText;
 import io.quorate.storage.values.Secrets;
 import io.quorate.tools.values.Decoded;
@@ -61,9 +62,12 @@ final class DisplayValue {
     };
   }
 
-  /** Whether a text field gives back the same bytes: not so for controls or invalid UTF-8. */
+  /** Whether a text field gives back the same bytes. It knows only one kind of line ending. */
   boolean isEditable() {
-    return isText() && as(Optional.of(Format.TEXT)).text().equals(value.utf8());
+    String text = RawText.of(value.unsafeArray());
+    String bare = text.replace("\r\n", "");
+    boolean isMixed = text.contains("\r") && (bare.contains("\r") || bare.contains("\n"));
+    return isText() && RawText.isUtf8(text) && !isMixed;
   }
 
   /** One short line. */

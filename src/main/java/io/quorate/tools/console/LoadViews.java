@@ -30,12 +30,10 @@ final class LoadViews {
 
   private final Monitor monitor;
   private final Workers workers;
-  private final LatestScan scans;
 
   LoadViews(Monitor monitor, Workers workers) {
     this.monitor = monitor;
     this.workers = workers;
-    this.scans = new LatestScan(workers);
   }
 
   Json usage(Cluster cluster, Request request) {
@@ -47,8 +45,7 @@ final class LoadViews {
             .setLimit(request.limit(GROUPS, GROUPS_MAX))
             .setMaxAgeMillis(request.isSet("fresh") ? 0 : USAGE_AGE_MILLIS_MAX)
             .build();
-    Sample sample = monitor.latest();
-    return scans.run(() -> scan(cluster, sample, asked));
+    return scan(cluster, monitor.latest(), asked);
   }
 
   /** Asks the members in a fixed order, so that the same one can reuse its last scan. */

@@ -41,7 +41,7 @@ final class Reverts {
   /** Each reads a whole prefix twice. */
   private static final int RUNNING_MAX = 2;
 
-  private final Semaphore turns = new Semaphore(RUNNING_MAX);
+  private final Semaphore turns = new Semaphore(RUNNING_MAX, true);
   private final Monitor monitor;
 
   Reverts(Monitor monitor) {
@@ -62,12 +62,13 @@ final class Reverts {
         timeline -> {
           Scope scope = scope(timeline, request);
           Deletions.Span span = span(timeline, request);
-          Deletions history =
-              Deletions.read(timeline, scope, timeline.present(scope.keys()), span.until());
+          KeyState present = timeline.present(scope.keys());
+          Deletions history = Deletions.read(timeline, scope, present, span.until());
           Deletions.Listing found =
               history.list(
                   span, optional(request, "namespace"), optional(request, "kind"), DELETIONS_MAX);
           return new Json()
+              .integer("revision", present.revision())
               .bytes("prefix", ByteString.copyFrom(history.prefix().unsafeArray()))
               .labels("notes", found.notes())
               .objects(
@@ -137,8 +138,10 @@ final class Reverts {
           Tally tally = new Tally();
           List<Json> steps = new ArrayList<>();
           Revert revert = new Revert(timeline, past, present, request.isSet("exact"));
+          long[] leased = {0};
           Revert.Preview preview =
               revert.preview(step -> {
+                leased[0] += step.past().filter(kv -> kv.lease() != 0).isPresent() ? 1 : 0;
                 if (tally.add(step) <= KEYS_OF_A_KIND_MAX) {
                   steps.add(
                       of(step.kind()).bytes("key", ByteString.copyFrom(step.key().unsafeArray())));
@@ -151,6 +154,7 @@ final class Reverts {
           revert.expectation().ifPresent(writes -> json.integer("expected", writes));
           return json.integer("revision", past.revision())
               .labels("warnings", preview.warnings())
+              .integer("leased", leased[0])
               .integer("since", present.revision())
               .integer("writes", tally.writes())
               .labels(
@@ -218,8 +222,11 @@ final class Reverts {
   }
 
   private Json withTimeline(Cluster cluster, Function<ClusterTimeline, Json> work) {
-    if (!turns.tryAcquire()) {
-      throw new Failure(Code.FAILED, "other reverts or previews are still running");
+    try {
+      turns.acquire();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new Failure(Code.UNAVAILABLE, "the call was interrupted");
     }
     try (Client client = cluster.client(monitor.latest().up().map(Sample.Up::endpoint).toList())) {
       return work.apply(new ClusterTimeline(client, () -> cluster.keys().inspector(true)));

@@ -62,15 +62,15 @@ final class Routes implements HttpHandler {
     addKeys("diff", Difference::of);
     addKeys("preview", Difference::preview);
     routes.put("watch", new Route(Kind.LINEARIZABLE, new LiveChanges(monitor)::serve));
-    add(Kind.READ, "usage", load::usage);
+    addScan(Kind.READ, "usage", load::usage);
     add(Kind.READ, "top", load::top);
     add(Kind.LINEARIZABLE, "leases", LeaseViews::all);
     add(Kind.LINEARIZABLE, "lease", LeaseViews::one);
     add(Kind.LINEARIZABLE, "access", (cluster, request) -> AccessView.of(cluster.any()));
     add(Kind.LINEARIZABLE, "rights", (cluster, request) -> AccessView.own(cluster));
-    add(Kind.LINEARIZABLE, "revert-preview", reverts::preview);
+    addScan(Kind.LINEARIZABLE, "revert-preview", reverts::preview);
     add(Kind.LINEARIZABLE, "reach", Reverts::reach);
-    add(Kind.LINEARIZABLE, "deletions", reverts::deletions);
+    addScan(Kind.LINEARIZABLE, "deletions", reverts::deletions);
     add(Kind.WRITE, "revert", reverts::apply);
     add(Kind.WRITE, "put", KeyWrites::put);
     add(Kind.WRITE, "delete", KeyWrites::delete);
@@ -84,6 +84,17 @@ final class Routes implements HttpHandler {
   private void add(Kind kind, String name, BiFunction<Cluster, Request, Json> view) {
     Action action =
         (cluster, request, exchange) -> send(exchange, 200, view.apply(cluster, request));
+    routes.put(name, new Route(kind, action));
+  }
+
+  /** Adds a long read, which ends when the page abandons it. */
+  private void addScan(Kind kind, String name, BiFunction<Cluster, Request, Json> view) {
+    Action action =
+        (cluster, request, exchange) -> {
+          exchange.getResponseHeaders().set("Content-Type", "application/json");
+          exchange.sendResponseHeaders(200, 0);
+          AttendedScan.run(() -> view.apply(cluster, request), exchange.getResponseBody());
+        };
     routes.put(name, new Route(kind, action));
   }
 

@@ -346,7 +346,7 @@ public final class Inspector {
     throw new BadPointException(
         (first <= oldest + 1
                 ? "time %s is compacted: the history begins at %s (revision %d); give a later time,"
-                    + " or revert with --backup"
+                    + " or use \"quorate ctl revert --backup\""
                 : "the revision of time %s is unknown: times begin at %s (revision %d); give a"
                     + " revision instead")
             .formatted(TimeText.of(unixSeconds), TimeText.of(found.getFirstUnixSeconds()), first));

@@ -84,7 +84,7 @@ public record KubernetesNamespace(String root, String name) {
     Optional<KeyValue> now = present.get(key().key());
     if (then.map(kv -> kv.version() == KeyState.LOST).orElse(past.mayLack(key().key()))) {
       throw new BadPointException(
-          "the undo history lacks namespace %s at revision %d; revert with --backup"
+          "the undo history lacks namespace %s at revision %d; use \"quorate ctl revert --backup\""
               .formatted(name, past.revision()));
     }
     if (then.isEmpty() && (now.isEmpty() || !isExact)) {

@@ -1,9 +1,12 @@
 // Calls to the console's program, and hooks that turn them into state.
-import { useEffect, useState } from '/lib/preact.js';
+import { useEffect, useRef, useState } from '/lib/preact.js';
 import { store } from '/store.js';
 
 const QUERY_CHARACTERS_MAX = 4096;
 export const POLL_MILLIS = 2000;
+
+/** A browser has six connections to the console for all its windows, and reads need some. */
+const STREAMS_MAX = 4;
 
 export const token = store(localStorage.getItem('token'));
 
@@ -36,8 +39,8 @@ export async function offerToken(given) {
 export const generation = store(0);
 export const reload = () => generation.set(generation.get() + 1);
 
-/** Grows, at most once for each POLL_MILLIS, while a watch sees changes under a `prefix`. */
-export const changes = store({ count: 0 });
+/** A new object after each poll of the cluster, with its `revision` if that is known. */
+export const pulse = store({});
 
 /** Null unless a read has met a cluster without a leader. Then `from` names who has answered. */
 export const leaderless = store(null);
@@ -93,8 +96,18 @@ export const readSession = () => get('session').then(session.set, (error) => {
   if (!session.get()?.endpoints) session.set({ error });
 });
 
+/** Runs `use` while it holds one of the connections that all windows may take for streams. */
+async function withConnection(use) {
+  for (let i = 0; i < STREAMS_MAX; i++) {
+    await navigator.locks.request(`stream ${i}`, { ifAvailable: true }, (lock) => lock && use());
+  }
+  throw problem('ended', `${STREAMS_MAX} other windows are watching; pause or close one`);
+}
+
 /** Calls `onEvent(name, data)` for each server-sent event. It always ends with an error. */
-export async function stream(path, params, signal, onEvent) {
+export const stream = (...call) => withConnection(() => readEvents(...call));
+
+async function readEvents(path, params, signal, onEvent) {
   const response = await send(path, params, { signal });
   if (!response.headers.get('Content-Type')?.includes('event-stream')) await answer(response);
   const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -112,29 +125,66 @@ export async function stream(path, params, signal, onEvent) {
   }
 }
 
+/** A repeated read waits so many times as long as it took. */
+const PAUSE_FACTOR = 10;
+
+/** Call it when a read begins. The result of the returned function is for freshness(). */
+export function beginRead() {
+  const began = performance.now();
+  const known = pulse.get().revision;
+  return (revision = known) =>
+    ({ revision, due: performance.now() + PAUSE_FACTOR * (performance.now() - began) });
+}
+
 /**
- * Reads a path, and again after a reload, when `version` changes or, with `poll`, periodically.
- * Returns {data} or {error}, or neither while loading, but never the answer to other parameters.
+ * Whether an answer is 'current', 'outdated', or 'due' to be read again. That depends on the mode:
+ * - follow: it is read again when the revision of the store has grown.
+ * - poll: it changes without a revision, so it is read again all the time.
+ * - scan: it is too costly to be read again unasked.
+ * - fixed: it does not change.
  */
-export function useGet(path, params = {}, { poll = false, version } = {}) {
-  const request = JSON.stringify([path, params]);
+export function freshness(stamp, mode) {
+  const { revision } = pulse.get();
+  const isKnown = revision && stamp.revision;
+  const isBehind = isKnown && BigInt(revision) > BigInt(stamp.revision);
+  if (mode === 'scan') return isBehind ? 'outdated' : 'current';
+  if (mode === 'fixed' || (mode === 'follow' && isKnown && !isBehind)) return 'current';
+  const wait = stamp.due - performance.now();
+  if (wait <= 0) return 'due';
+  return isBehind && wait > POLL_MILLIS ? 'outdated' : 'current';
+}
+
+/**
+ * Reads a path, and again after a reload, when `version` changes, and as its freshness() says.
+ * Returns {data, outdated} or {error}, or neither while loading, but never the answer to other
+ * parameters, nor a scan that is being repeated. `revisionOf(data)` is the revision that was read.
+ */
+export function useGet(path, params = {}, { mode = 'follow', version, revisionOf } = {}) {
+  const age = generation.use();
+  const request = JSON.stringify([path, params, mode === 'scan' && age]);
   const [state, setState] = useState({});
-  const polls = visible.use() && poll;
+  const [turn, setTurn] = useState(0);
+  const isReading = useRef();
   useEffect(() => {
     const abort = new AbortController();
-    let timer;
-    async function read() {
-      const result = await get(path, params, abort.signal).then(
-        (data) => ({ data }), (error) => ({ error }));
-      if (abort.signal.aborted) return;
-      setState({ request, ...result });
-      if (polls && result.error?.code !== 'unsupported') timer = setTimeout(read, POLL_MILLIS);
-    }
-    read();
-    return () => {
-      abort.abort();
-      clearTimeout(timer);
-    };
-  }, [request, polls, version, generation.use()]);
-  return state.request === request ? state : {};
+    const stamp = beginRead();
+    isReading.current = true;
+    get(path, params, abort.signal)
+      .then((data) => ({ data, stamp: stamp(revisionOf ? revisionOf(data) : data.revision) }),
+        (error) => ({ error, stamp: stamp() }))
+      .then((result) => {
+        if (abort.signal.aborted) return;
+        isReading.current = false;
+        setState({ request, ...result });
+      });
+    return () => abort.abort();
+  }, [request, version, turn, age]);
+
+  const isAnswered = state.request === request;
+  const effective = { not_found: 'follow', unsupported: 'fixed' }[state.error?.code] ?? mode;
+  const fresh = isAnswered && freshness(state.stamp, effective);
+  useEffect(() => {
+    if (fresh === 'due' && !isReading.current) setTurn(turn + 1);
+  }, [pulse.use()]);
+  return isAnswered ? { ...state, outdated: fresh === 'outdated' } : {};
 }

@@ -1,8 +1,11 @@
 // The shell: header, navigation, and the view that the route names.
 import { html, render, useEffect, useState } from '/lib/preact.js';
-import { post, readSession, session, token, visible } from '/api.js';
+import { generation, post, readSession, session, token, visible } from '/api.js';
+import { shown } from '/bytes.js';
 import { cluster, followCluster, health } from '/cluster.js';
+import { useDrafts } from '/drafts.js';
 import { sentence } from '/format.js';
+import { isRestricted, readRights, rights } from '/rights.js';
 import { href, route } from '/route.js';
 import { switchTheme } from '/theme.js';
 import { Badge, Banner, Empty, IconButton, Loading, Manual, Tabs } from '/ui.js';
@@ -25,6 +28,8 @@ const VIEWS = [
   ['leases', 'Leases', Leases],
   ['access', 'Access', Access],
 ];
+
+const ROOT_VIEWS = ['space', 'load', 'access'];
 
 function Health() {
   const state = cluster.use();
@@ -59,6 +64,19 @@ function NoLeader() {
         <${Manual} at="docs/operate/runbook.md#quoratenoleader" />
       </p>
     <//>`;
+}
+
+/** Leads back to the editors that this view does not show. */
+function Unsaved({ view, params }) {
+  const isShown = ({ key, prefix }) => view === 'keys' && params.key === key
+    && (key ? !params.tab && !params.revision : (params.prefix ?? params.root ?? '') === prefix);
+  return useDrafts().filter(({ place }) => !isShown(place)).map(({ place }) => html`
+    <${Banner} tone="warn">
+      <p>
+        Not saved yet:${' '}
+        <a href=${href('keys', place)}>${place.key ? shown(place.key.slice(0, 256)) : 'a new key'}</a>
+      </p>
+    <//>`);
 }
 
 function User({ user, onLogin }) {
@@ -96,6 +114,13 @@ function App() {
   useEffect(() => void readSession(), [token.use(), seen]);
   useEffect(() => (open && seen ? followCluster() : undefined), [open, seen]);
   useEffect(() => {
+    const abort = new AbortController();
+    if (open && !now.login) readRights(abort.signal);
+    return () => abort.abort();
+  }, [now, generation.use()]);
+  rights.use();
+  const offered = VIEWS.filter(([name]) => !isRestricted() || !ROOT_VIEWS.includes(name));
+  useEffect(() => {
     document.title = `${title} · Quorate`;
     notice.set(null);
     setSwitching(false);
@@ -106,7 +131,10 @@ function App() {
     if (now.error) return html`<${Locked} error=${now.error} />`;
     if (now.login || switching) return html`<${Login} onClose=${() => setSwitching(false)} />`;
     // The key discards what another user was allowed to see.
-    return html`<h1 class="unseen">${title}</h1><${View} key=${now.user} params=${params} />`;
+    return html`
+      <h1 class="unseen">${title}</h1>
+      <${Unsaved} view=${view} params=${params} />
+      <${View} key=${now.user} params=${params} />`;
   }
 
   return html`
@@ -120,7 +148,7 @@ function App() {
       </span>
       ${open && html`
         <${Tabs} label="Views"
-          items=${VIEWS.map(([name, label]) => [label, href(name), label === title])} />`}
+          items=${offered.map(([name, label]) => [label, href(name), label === title])} />`}
       <div class="tools">
         ${open && html`
           <${Health} />

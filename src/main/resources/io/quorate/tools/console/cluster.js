@@ -1,10 +1,13 @@
 // The state of the cluster, which the header and the overview share.
-import { POLL_MILLIS, get, leaderless, readSession, reload, session } from '/api.js';
+import { POLL_MILLIS, get, leaderless, pulse, readSession, reload, session } from '/api.js';
 import { plural } from '/format.js';
 import { route } from '/route.js';
 import { store } from '/store.js';
 
 const POINTS_MAX = 450;
+
+/** Without an answer in this time, the page says that it is out of date. */
+const SILENCE_MILLIS_MAX = 30000;
 
 /** The limit of the alert QuorateQuotaNearlyFull. */
 export const QUOTA_SHARE_MAX = 0.8;
@@ -23,7 +26,8 @@ function joined(earlier, series) {
 async function read(last) {
   const ids = (overview) => overview.members.map((member) => member.id).join();
   const examine = route.get().view === 'overview';
-  const data = await get('overview', { since: last?.time, examine });
+  const data = await get('overview', { since: last?.time, examine },
+    AbortSignal.timeout(SILENCE_MILLIS_MAX));
   if (!last) return data;
   if (ids(data) !== ids(last)) return read();
   data.members.forEach((member, i) => {
@@ -41,6 +45,7 @@ export function followCluster() {
     const next = await read(last).then((data) => ({ data }), (error) => ({ data: last, error }));
     if (stopped) return;
     cluster.set(next);
+    if (!next.error) pulse.set({ revision: next.data.revision });
     // Reads that wait for a lost leader are replaced, and so are stale ones once there is a leader.
     if (next.data?.leader ? leaderless.get() : last?.leader) {
       leaderless.set(null);

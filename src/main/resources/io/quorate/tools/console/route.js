@@ -25,13 +25,17 @@ const decode = (text) => (text.startsWith('!')
   ? [...longParameters].find(([, name]) => name === text)?.[0]
   : text.replace(/%([0-9a-f]{2})/gi, (_, code) => String.fromCharCode(parseInt(code, 16))));
 
+/** The view that a URL with a token returns to. */
+let latest = '#/overview';
+
 function read() {
   if (location.hash.startsWith('#token=')) {
     // The token leaves the address at once, so that a link never contains it.
     const given = location.hash.slice('#token='.length);
-    history.replaceState(null, '', '#/overview');
+    history.replaceState(null, '', latest);
     offerToken(given);
   }
+  latest = location.hash || latest;
   const [, view, query] = location.hash.match(/^#\/(\w+)\??(.*)/) ?? [, 'overview', ''];
   const pairs = Array.from(query.matchAll(/(\w+)=([^&]*)/g), (pair) => [pair[1], decode(pair[2])]);
   return { view, params: Object.fromEntries(pairs) };
@@ -52,3 +56,7 @@ export const hrefWith = (params) => href(route.get().view, { ...route.get().para
 export function go(link) {
   location.hash = link;
 }
+
+/** A switch in the address, as [is on, set(is on)]. */
+export const flag = (name) =>
+  [Boolean(route.get().params[name]), (isOn) => go(hrefWith({ [name]: isOn ? '1' : null }))];

@@ -2,7 +2,9 @@
 import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { reload } from '/api.js';
 import { ancestors, raw, shown } from '/bytes.js';
+import { useRovingFocus } from '/focus.js';
 import { sentence } from '/format.js';
+import { isRestricted, permissions } from '/rights.js';
 import { href } from '/route.js';
 
 const ICONS = {
@@ -63,19 +65,38 @@ const FAILURES = {
 };
 const FINAL = ['bad_point', 'compacted', 'not_found', 'unsupported'];
 
-/** `hints` replaces the message for some codes. */
-export const Failure = ({ error, hints }) => html`
-  <div role="alert">
-    <${Empty} title=${FAILURES[error.code] ?? 'The request failed'}>
-      <p>${hints?.[error.code] ?? sentence(error.message)}</p>
-      ${!FINAL.includes(error.code) && html`<button onClick=${reload}>Try again</button>`}
-    <//>
-  </div>`;
+/** What a restricted user may read, with `link(permission)` for those that have a page. */
+const Readable = ({ link }) => html`
+  <${Empty} title="This user may read only some keys">
+    <p>Enter a prefix, or choose one.</p>
+    ${permissions('read').filter(link).map((each) =>
+      html`<a class="mono" href=${link(each)}>${each.key.text}</a>`)}
+  <//>`;
+
+/** `hints` replaces the message for some codes, and `readable` is the link of Readable. */
+export function Failure({ error, hints, readable }) {
+  if (error.code === 'denied' && readable && isRestricted()) {
+    return html`<${Readable} link=${readable} />`;
+  }
+  return html`
+    <div role="alert">
+      <${Empty} title=${FAILURES[error.code] ?? 'The request failed'}>
+        <p>${hints?.[error.code] ?? sentence(error.message)}</p>
+        ${!FINAL.includes(error.code) && html`<button onClick=${reload}>Try again</button>`}
+      <//>
+    </div>`;
+}
+
+export const Outdated = () => html`
+  <p class="note outdated" role="status">
+    The store has changed since this was read. <button onClick=${reload}>Read again</button>
+  </p>`;
 
 /** Renders the result of useGet(); the child is a function of the data. */
-export function Loaded({ result, hints, waiting, children }) {
-  if (result.error) return html`<${Failure} error=${result.error} hints=${hints} />`;
-  return result.data ? children(result.data) : html`<${Loading}>${waiting}<//>`;
+export function Loaded({ result, waiting, children, ...advice }) {
+  if (result.error) return html`<${Failure} error=${result.error} ...${advice} />`;
+  if (!result.data) return html`<${Loading}>${waiting}<//>`;
+  return html`${result.outdated && html`<${Outdated} />`}${children(result.data)}`;
 }
 
 /**
@@ -84,7 +105,7 @@ export function Loaded({ result, hints, waiting, children }) {
  */
 export const Table = ({ columns, order, onSort, children }) => html`
   <div class="scroll">
-    <table>
+    <table ...${useRovingFocus()}>
       <thead>
         <tr>
           ${columns.map((title) => html`

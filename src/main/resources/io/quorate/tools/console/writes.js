@@ -1,17 +1,12 @@
 // Every write goes through ask(): a dialog first, and afterwards a notice of what was done.
 import { html, useLayoutEffect, useRef, useState } from '/lib/preact.js';
-import { leaderless, post, reload, session } from '/api.js';
+import { post, reload, session } from '/api.js';
 import { sentence } from '/format.js';
 import { store } from '/store.js';
 import { Banner, IconButton, submit } from '/ui.js';
 
 const question = store(null);
 export const notice = store(null);
-
-export const mayWrite = () => session.get().allowWrites;
-
-/** Keys that were read without a leader can only be looked at. */
-export const mayWriteKeys = () => mayWrite() && !leaderless.get();
 
 /**
  * Asks, and posts `body` and the dialog's fields to `path`. The request has a `title`, a `text` and

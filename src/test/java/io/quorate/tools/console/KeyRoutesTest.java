@@ -344,7 +344,7 @@ class KeyRoutesTest extends StoreFixture {
   @Test
   void neverReplacesAValueThatATextFieldWouldAlter() {
     for (Bytes value :
-        List.of(BINARY, Bytes.utf8("a\r\nb"), Bytes.wrap(new byte[] {(byte) 0xe9}))) {
+        List.of(BINARY, Bytes.utf8("a\r\nb\n"), Bytes.wrap(new byte[] {(byte) 0xe9}))) {
       long revision = get(client.put(Bytes.utf8("k"), value)).revision();
       assertThat(error(api.get("edit", "key", b64("k")))).isEqualTo("not_editable");
       assertThat(error(api.post("put", "key", b64("k"), "modRevision", revision, "text", "x")))

@@ -43,7 +43,7 @@ const Role = ({ role }) => html`
 export function Access() {
   const denied = 'Only a user with the role root may list users and roles.';
   return html`
-    <${Loaded} result=${useGet('access')} hints=${{ denied }}>
+    <${Loaded} result=${useGet('access', {}, { mode: 'poll' })} hints=${{ denied }}>
       ${({ enabled, users, roles, truncated }) => html`
         <div class="bar page">
           <h2>

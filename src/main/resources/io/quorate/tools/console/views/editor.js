@@ -1,6 +1,7 @@
 import { html, useEffect, useLayoutEffect, useRef, useState } from '/lib/preact.js';
 import { get, post } from '/api.js';
 import { b64, shown, typed } from '/bytes.js';
+import { draftAt, dropDraft, keepDraft } from '/drafts.js';
 import { sentence, size } from '/format.js';
 import { Banner, Loaded } from '/ui.js';
 import { Difference, Lines } from '/views/value.js';
@@ -38,12 +39,25 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
   const form = useRef();
   const [lost, setLost] = useState(null);
   const modRevision = lost ? lost.current?.modRevision ?? '0' : original?.modRevision ?? '0';
+  const place = original ? { key: bytes } : { prefix };
+  const [draft] = useState(() => draftAt(place));
   useLayoutEffect(() => form.current.elements[0].focus(), []);
+
+  function onInput() {
+    const { key, text } = form.current.elements;
+    keepDraft(place, { original, key: key?.value, text: text.value });
+  }
+
+  const finish = (next) => (key) => {
+    dropDraft(place);
+    next(key);
+  };
 
   async function save(event) {
     event.preventDefault();
-    // FormData may turn line feeds into CR LF.
-    const text = form.current.elements.text.value;
+    // The field ends its lines with LF, whatever it was given.
+    const ending = original?.text.includes('\r\n') ? '\r\n' : '\n';
+    const text = form.current.elements.text.value.replaceAll('\n', ending);
     const key = bytes ?? typed(form.current.elements.key.value);
     const creates = modRevision === '0';
     const body = { key: b64(key), modRevision, text, lease: original?.lease ?? '0' };
@@ -64,20 +78,22 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
       action: creates ? 'Create' : 'Save',
       path: 'put',
       body,
-      onDone: () => onSaved(key),
+      onDone: () => finish(onSaved)(key),
       onConflict: original && (({ current }) => setLost({ seen: original.modRevision, current })),
     });
   }
 
   return html`
     ${lost && html`<${Conflict} lost=${lost} bytes=${bytes} ...${secret} />`}
-    <form class="editor" ref=${form} autocomplete="off" onSubmit=${save}>
+    <form class="editor" ref=${form} autocomplete="off" onInput=${onInput} onSubmit=${save}>
       ${!original && html`
-        <label>Key<input class="mono" name="key" required defaultValue=${shown(prefix)} /></label>`}
+        <label>
+          Key<input class="mono" name="key" required defaultValue=${draft?.key ?? shown(prefix)} />
+        </label>`}
       <textarea class="mono" name="text" aria-label="New value" spellcheck=${false}
-        defaultValue=${original?.text ?? ''} />
+        defaultValue=${draft?.text ?? original?.text ?? ''} />
       <footer>
-        <button type="button" onClick=${onClose}>Cancel</button>
+        <button type="button" onClick=${finish(onClose)}>Cancel</button>
         <button class="primary">Save</button>
       </footer>
     </form>`;
@@ -85,8 +101,9 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
 
 /** Reads the exact value once: a reload must not move the revision that the write compares. */
 export function Edit({ bytes, reveal, onReveal, onClose }) {
-  const [result, setResult] = useState({});
+  const [result, setResult] = useState({ data: draftAt({ key: bytes })?.original });
   useEffect(() => {
+    if (result.data) return;
     get('edit', { key: b64(bytes), reveal }).then(
       (data) => setResult({ data }), (error) => setResult({ error }));
   }, []);

@@ -2,10 +2,11 @@ import { html } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw } from '/bytes.js';
 import { moment, sentence, size } from '/format.js';
+import { mayWriteKey } from '/rights.js';
 import { go, hrefWith } from '/route.js';
 import { Badge, Empty, Loaded, Note, Table } from '/ui.js';
 import { Difference } from '/views/value.js';
-import { Bypass, ask, mayWrite } from '/writes.js';
+import { Bypass, ask } from '/writes.js';
 
 function restore(change, newest) {
   const modRevision = newest.deleted ? '0' : newest.modRevision;
@@ -47,7 +48,7 @@ function Change({ change, newest, from, to, link }) {
         ${isNewest && !change.deleted && html` <${Badge} tone="accent">current<//>`}
       </td>
       <td class="number">${change.lost ? 'not kept' : !change.deleted && size(change.size)}</td>
-      ${mayWrite() && html`
+      ${mayWriteKey(raw(change.key)) && html`
         <td class="actions">
           ${newest && !isNewest && !change.deleted && !change.lost
             && html`<button onClick=${() => restore(change, newest)}>Put back</button>`}
@@ -66,7 +67,7 @@ function Changes({ page, newest, params, link, ...secret }) {
     ${changes.length
       ? html`
         <div class="changes">
-          <${Table} columns=${mayWrite() ? [...columns, '>Actions'] : columns}>
+          <${Table} columns=${mayWriteKey(secret.bytes) ? [...columns, '>Actions'] : columns}>
             ${changes.map((change) => html`
               <${Change} key=${change.modRevision} change=${change} newest=${newest} from=${from}
                 to=${to} link=${(revision) => link({ key: secret.bytes, revision })} />`)}
@@ -75,8 +76,8 @@ function Changes({ page, newest, params, link, ...secret }) {
       : html`<${Empty} title="No changes are known" />`}
     <${Note}>
       ${unsearched ? `Revisions up to ${unsearched} were not searched.`
-        : firstRevision ? `History ends at revision ${firstRevision}.`
-        : 'History ends at the last compaction.'}
+        : firstRevision > 1 ? `History ends at revision ${firstRevision}.`
+        : !next && 'The store has no earlier change of this key.'}
       ${warnings.map((line) => ` ${sentence(line)}`)}
       ${params.before && html` <a href=${turn(null)}>Newest changes</a>`}
       ${older && html` <a href=${turn(older)}>Older changes</a>`}
@@ -86,11 +87,12 @@ function Changes({ page, newest, params, link, ...secret }) {
       <${Difference} ...${secret} from=${from} to=${to} />`}`;
 }
 
-export function History(props) {
+/** Reads again when the key's `version` changes. */
+export function History({ version, ...props }) {
   const key = b64(props.bytes);
   const { before } = props.params;
-  const page = useGet('history', { key, revision: before });
-  const head = useGet('history', { key, limit: 1 });
+  const page = useGet('history', { key, revision: before }, { mode: 'fixed', version });
+  const head = useGet('history', { key, limit: 1 }, { mode: 'fixed', version });
   return html`
     <${Loaded} result=${page}>
       ${(data) => html`

@@ -1,14 +1,16 @@
 import { html, useState } from '/lib/preact.js';
 import { reload, useGet } from '/api.js';
 import { b64, raw } from '/bytes.js';
+import { draftAt } from '/drafts.js';
 import { seconds, size } from '/format.js';
-import { hrefWith } from '/route.js';
+import { mayWriteKey } from '/rights.js';
+import { flag, hrefWith } from '/route.js';
 import { Badge, Banner, LeaseLink, Loaded, Note, Path, Reload, Tabs } from '/ui.js';
 import { Edit } from '/views/editor.js';
 import { History } from '/views/history.js';
 import { Live } from '/views/live.js';
 import { Fold, Hidden, Text } from '/views/value.js';
-import { Bypass, ask, mayWriteKeys } from '/writes.js';
+import { Bypass, ask } from '/writes.js';
 
 const FORMATS = {
   json: 'JSON', yaml: 'YAML', kubernetes: 'Object', encrypted: 'Encryption',
@@ -22,12 +24,10 @@ const remove = ({ key, modRevision }) => ask({
     <p>It is deleted only if it has not changed since revision ${modRevision}.</p>
     <${Bypass} bytes=${raw(key)} />`,
   action: 'Delete', danger: true, path: 'delete', body: { key: key.b64, modRevision },
-  // The button that had the focus is about to vanish.
-  onDone: () => document.querySelector('.detail .tabs a')?.focus(),
 });
 
 function Lease({ id }) {
-  const { data, error } = useGet('lease', { id }, { poll: true });
+  const { data, error } = useGet('lease', { id }, { mode: 'poll' });
   const left = data && `${seconds(data.ttl)} of ${seconds(data.grantedTtl)} left`;
   const state = error?.code === 'not_found' ? 'ended' : left;
   return html`<${LeaseLink} id=${id} /> <span class="muted">${state}</span>`;
@@ -46,8 +46,7 @@ const Facts = ({ found }) => html`
   </dl>`;
 
 /** Says so if the key is no longer as it was `found`. */
-function Outdated({ found }) {
-  const { data } = useGet('changed', { key: found.key.b64 }, { poll: true });
+function Changed({ found, data }) {
   if (!data || data.modRevision === found.modRevision
     || BigInt(data.revision) <= BigInt(found.revision)) {
     return null;
@@ -72,8 +71,6 @@ function Value({ found, setReveal, onFull, ...fold }) {
       <${Badge}>${value.kind}<//>
       <div class="actions">
         ${value.foldable && html`<${Fold} ...${fold} />`}
-        ${value.secret && !value.hidden
-          && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
         ${!value.hidden && html`<${Tabs} kind="choice" label="Format" items=${formats} />`}
       </div>
     </div>
@@ -90,19 +87,29 @@ export function Key({ bytes, params, separator, link }) {
   const { tab, revision, format } = params;
   // Not in the link, so that a link never opens a secret.
   const [reveal, setReveal] = useState(false);
-  const [full, setFull] = useState(false);
-  const [unfold, setUnfold] = useState(false);
-  const [editing, setEditing] = useState(false);
-  const result = useGet('value', { key: b64(bytes), revision, format, reveal, full, unfold });
-  const current = !tab && !revision && !editing && mayWriteKeys() && result.data;
+  const [full, setFull] = flag('full');
+  const [unfold, setUnfold] = flag('unfold');
+  const [editing, setEditing] = useState(() => Boolean(draftAt({ key: bytes })));
+  const latest = useGet('changed', { key: b64(bytes) });
+  const result = useGet('value', { key: b64(bytes), revision, format, reveal, full, unfold },
+    { mode: 'fixed' });
+  const current = !tab && !revision && !editing && mayWriteKey(bytes) && result.data;
   const tabs = [['Value'], ['History', 'history'], ['Live', 'live']].map(([label, name]) =>
     [label, link({ key: bytes, tab: name }), tab === name]);
   const secret = { bytes, reveal, onReveal: () => setReveal(true) };
 
   function content() {
-    if (tab === 'history') return html`<${History} ...${secret} params=${params} link=${link} />`;
+    if (tab === 'history') {
+      return html`
+        <${Loaded} result=${latest}>
+          ${({ modRevision }) =>
+            html`<${History} ...${secret} params=${params} link=${link} version=${modRevision} />`}
+        <//>`;
+    }
     if (tab === 'live') return html`<${Live} bytes=${bytes} />`;
-    if (editing && !revision) return null;
+    if (editing && !revision) {
+      return html`<${Edit} ...${secret} onClose=${() => setEditing(false)} />`;
+    }
     const missing = html`The key does not exist${revision && ` at revision ${revision}`}. Its${' '}
       <a href=${tabs[1][1]}>history</a> may have earlier values.`;
     return html`
@@ -114,31 +121,27 @@ export function Key({ bytes, params, separator, link }) {
         <//>`}
       <${Loaded} result=${result} hints=${{ not_found: missing }}>
         ${(found) => html`
-          ${!revision && html`<${Outdated} found=${found} />`}
+          ${!revision && html`<${Changed} found=${found} data=${latest.data} />`}
           <${Value} found=${found} setReveal=${setReveal} unfold=${unfold} setUnfold=${setUnfold}
             onFull=${!full && (() => setFull(true))} />`}
       <//>`;
   }
 
-  // The editor is only hidden behind other tabs and revisions, so that it keeps its text.
   return html`
     <header>
       <h2>
         <${Path} bytes=${bytes} separator=${separator} link=${(prefix) => link({ prefix })} />
       </h2>
       <div class="actions">
+        ${reveal && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
         ${current && html`
           <button disabled=${!current.value.editable || current.value.hidden}
-            title=${current.value.editable ? null : 'Only plain text can be edited'}
+            title=${current.value.editable ? null : 'Only text with uniform line endings can be edited'}
             onClick=${() => setEditing(true)}>Edit</button>
           <button onClick=${() => remove(current)}>Delete</button>`}
         <${Reload} />
       </div>
     </header>
     <${Tabs} label="Key" items=${tabs} />
-    ${content()}
-    ${editing && html`
-      <div key="draft" class="draft" style=${{ display: tab || revision ? 'none' : 'contents' }}>
-        <${Edit} ...${secret} onClose=${() => setEditing(false)} />
-      </div>`}`;
+    ${content()}`;
 }

@@ -10,6 +10,8 @@ import { Tree } from '/views/tree.js';
 /** Whether the search field gets the focus as soon as it appears. */
 let wantsSearch = false;
 
+const NO_SELECTION = { prefix: null, from: null, point: null, only: null, since: null };
+
 addEventListener('keydown', (event) => {
   if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
   event.preventDefault();
@@ -34,6 +36,8 @@ function Filter({ root, separator, search, deleted }) {
   }, [root, separator, search]);
 
   const apply = (fields) => go(hrefWith({
+    // Another root replaces what was selected under the former one.
+    ...(typed(fields.root) !== root && NO_SELECTION),
     search: typed(fields.search) || null,
     root: typed(fields.root) || null,
     separator: fields.separator === '/' ? null : typed(fields.separator) || null,
@@ -49,7 +53,7 @@ function Filter({ root, separator, search, deleted }) {
       <input name="separator" aria-label="Separator" title="What separates the levels" />
       <label class="check">
         <input type="checkbox" checked=${deleted}
-          onChange=${() => go(hrefWith({ deleted: deleted ? null : '1' }))} />
+          onChange=${() => go(hrefWith({ deleted: deleted ? null : '1', from: null }))} />
         Show deleted keys
       </label>
     </form>`;

@@ -7,7 +7,7 @@ import { Card, Empty, KeyLink, Loaded, Meter, Note, Reload, Table } from '/ui.js
 const isId = (text) => /^-?[0-9a-f]{1,16}$/i.test(text ?? '');
 
 function Lease({ id }) {
-  const result = useGet('lease', { id }, { poll: true });
+  const result = useGet('lease', { id }, { mode: 'poll' });
   return html`
     <${Card} title="Lease ${id}">
       <${Loaded} result=${result} hints=${{ not_found: 'The lease has expired or was revoked.' }}>
@@ -40,14 +40,14 @@ function List({ page, params }) {
         </tr>`)}
     <//>
     <${Note}>
-      ${plural(page.total, 'lease')}, with the time left when the list was loaded.
+      ${plural(page.total, 'lease')}.
       ${params.from && html` <a href=${hrefWith({ from: null })}>First page</a>`}
       ${page.next && html` <a href=${hrefWith({ from: page.next })}>Next page</a>`}
     <//>`;
 }
 
 export function Leases({ params }) {
-  const result = useGet('leases', { from: isId(params.from) && params.from });
+  const result = useGet('leases', { from: isId(params.from) && params.from }, { mode: 'poll' });
   return html`
     <div class="pair">
       <${Card} title="Leases" aside=${html`<${Reload} />`}>

@@ -1,5 +1,5 @@
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { POLL_MILLIS, changes, generation, stream, visible } from '/api.js';
+import { generation, stream, visible } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
 import { clock, plural } from '/format.js';
 import { Badge, Empty, Failure, Icon, Note, Table } from '/ui.js';
@@ -20,17 +20,11 @@ function useChanges({ prefix, bytes }, active) {
     const add = (fresh) => setRows((old) =>
       [...fresh, ...old.slice(fresh.at(-1)?.missed && old[0]?.missed ? 1 : 0)].slice(0, ROWS_MAX));
     let begin;
-    let timer;
-    function announce() {
-      timer = undefined;
-      changes.set({ count: changes.get().count + 1, prefix });
-    }
     function onReady({ revision, now }) {
       if (seen.revision && seen.revision !== revision) {
         add([{ gap: `Not watched up to revision ${revision}`, missed: true }]);
       }
       begin = BigInt(now);
-      seen.first ??= now;
       seen.since ??= revision;
       seen.revision = revision;
       setStatus({ revision: seen.since });
@@ -40,9 +34,6 @@ function useChanges({ prefix, bytes }, active) {
       const timed = (change) => (BigInt(change.modRevision) > begin ? { ...change, time } : change);
       add([...batch.map(timed).reverse(), ...gaps]);
       seen.revision = batch.at(-1).modRevision;
-      if (!bytes && BigInt(seen.revision) > BigInt(seen.first)) {
-        timer ??= setTimeout(announce, POLL_MILLIS);
-      }
     }
     const target = bytes
       ? { key: b64(bytes), after: seen.revision }

@@ -94,7 +94,7 @@ function Top({ top }) {
 
 export function Load() {
   const [paused, setPaused] = useState(false);
-  const newest = useGet('top', { limit: ROWS }, { poll: !paused });
+  const newest = useGet('top', { limit: ROWS }, { mode: paused ? 'fixed' : 'poll' });
   const result = useRef();
   if (!paused) result.current = newest;
   const top = result.current.data;

@@ -2,11 +2,12 @@ import { html } from '/lib/preact.js';
 import { session } from '/api.js';
 import { QUOTA_SHARE_MAX, cluster, fullest, health, isDown, nameOf, quotaShare } from '/cluster.js';
 import { clock, count, millis, rate, sentence, size } from '/format.js';
+import { isRestricted, mayMaintain } from '/rights.js';
 import { href } from '/route.js';
 import { Badge, Banner, Card, Empty, Loading, Manual, Meter, Note, Stat, Table } from '/ui.js';
 import { Plot, Swatch } from '/views/plot.js';
 import { UndoCard } from '/views/undo.js';
-import { ask, mayWrite } from '/writes.js';
+import { ask } from '/writes.js';
 
 // With `extensive`, a plot is shown only if the members' --metrics is or is not that.
 const PLOTS = [
@@ -95,7 +96,7 @@ const Alarm = ({ alarm, isEtcd, hasLeader }) => html`
         : html`Its data may differ from that of the other members.${' '}
             <${Manual} at="docs/operate/runbook.md#quoratecorruption" />`}
     </p>
-    ${mayWrite() && hasLeader && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
+    ${mayMaintain() && hasLeader && html`<button onClick=${() => disarm(alarm)}>Disarm</button>`}
   <//>`;
 
 function Summary({ data }) {
@@ -168,7 +169,7 @@ const Member = ({ member, index, hasLeader }) => html`
           ${isDown(member) ? html`<${Badge} tone="bad">down<//>` : html`<${Badge}>unknown<//>`}
         </td>
         <td colspan="4" class="muted">${member.reason}</td>`}
-    ${mayWrite() && html`
+    ${mayMaintain() && html`
       <td class="actions">
         ${hasLeader && member.up && member.role === 'follower'
           && html`<button onClick=${() => moveLeader(member)}>Make leader</button>`}
@@ -178,11 +179,11 @@ const Member = ({ member, index, hasLeader }) => html`
 
 function Members({ data }) {
   const columns = ['Member', 'Client URL', 'Role', '>Lag', 'Quota', 'Heap', 'Version'];
-  const aside = mayWrite() && data.leader && data.revision
+  const aside = mayMaintain() && data.leader && data.revision
     && html`<button onClick=${() => compact(BigInt(data.revision))}>Compact</button>`;
   return html`
     <${Card} title="Members" aside=${aside}>
-      <${Table} columns=${mayWrite() ? [...columns, '>Actions'] : columns}>
+      <${Table} columns=${mayMaintain() ? [...columns, '>Actions'] : columns}>
         ${data.members.map((member, i) =>
           html`<${Member} key=${member.id} member=${member} index=${i}
             hasLeader=${Boolean(data.leader)} />`)}
@@ -272,6 +273,6 @@ export function Overview() {
     <${Members} data=${data} />
     <${Checkup} checkup=${data.checkup} />
     <${Plots} data=${data} />
-    ${!isEtcd && data.leader && html`<${UndoCard} />`}
+    ${!isEtcd && data.leader && !isRestricted() && html`<${UndoCard} />`}
     <${LeaderChanges} changes=${data.leaderChanges} />`;
 }

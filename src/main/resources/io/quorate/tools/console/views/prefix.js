@@ -1,16 +1,17 @@
 // The page of a prefix: a header, and below it the SECTIONS.
-import { html, useRef, useState } from '/lib/preact.js';
-import { changes, useGet } from '/api.js';
+import { html, useState } from '/lib/preact.js';
+import { useGet } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
-import { count, moment, size } from '/format.js';
+import { draftAt } from '/drafts.js';
+import { count, moment, plural, size } from '/format.js';
+import { isRestricted, mayWriteUnder } from '/rights.js';
 import { go, href, hrefWith } from '/route.js';
 import { Badge, Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
 import { Editor } from '/views/editor.js';
 import { Live } from '/views/live.js';
 import { LATEST, Revert } from '/views/revert.js';
-import { mayWriteKeys } from '/writes.js';
 
-/** A prefix with more keys is scanned, and counted again, only on request. */
+/** A prefix with more keys is scanned only on request. */
 const CHEAP_KEYS_MAX = 100000;
 
 const COLUMNS = {
@@ -26,7 +27,7 @@ const Section = ({ title, children }) => html`
   <section class="part" aria-label=${title}><h3>${title}</h3>${children}</section>`;
 
 function ScannedSize({ prefix }) {
-  const { data, error } = useGet('usage', { prefix: b64(prefix), limit: 1 });
+  const { data, error } = useGet('usage', { prefix: b64(prefix), limit: 1, fresh: true });
   if (error) return error.code === 'denied' ? 'needs the role root' : 'unknown';
   return data
     ? html`${size(data.total.liveBytes)} <small>at revision ${data.revision}</small>`
@@ -44,12 +45,17 @@ function Size({ page, prefix, space }) {
     : html`<${ScannedSize} prefix=${prefix} />`;
 }
 
-function Rows({ keys, prefix, link }) {
-  const [order, setOrder] = useState({ title: 'Key', direction: 'ascending' });
-  const isAscending = order.direction === 'ascending';
-  const onSort = (title) => setOrder({
-    title, direction: title === order.title && isAscending ? 'descending' : 'ascending',
-  });
+const sortName = (title) => title.match(/\w+/)[0].toLowerCase();
+
+function Rows({ keys, prefix, params, link }) {
+  const isAscending = !params.descending;
+  const order = {
+    title: Object.keys(COLUMNS).find((title) => sortName(title) === params.sort) ?? 'Key',
+    direction: isAscending ? 'ascending' : 'descending',
+  };
+  const onSort = (title) => go(hrefWith({
+    sort: sortName(title), descending: title === order.title && isAscending ? '1' : null,
+  }));
   const sorted = keys.map((row) => [COLUMNS[order.title](row), row])
     .sort(([a], [b]) => ((a > b) - (a < b)) * (isAscending ? 1 : -1));
   const head = shown(prefix);
@@ -82,12 +88,8 @@ function Rows({ keys, prefix, link }) {
 
 function Contents({ prefix, params, link, space }) {
   const from = /^[\w-]+$/.test(params.from ?? '') ? params.from : null;
-  const latest = changes.use().count;
-  const read = useRef({ version: latest }).current;
-  if (read.follows) read.version = latest;
   const asked = { prefix: b64(prefix), from, deleted: Boolean(params.deleted) };
-  const result = useGet('prefix', asked, { version: read.version });
-  read.follows = result.data?.count <= CHEAP_KEYS_MAX;
+  const result = useGet('prefix', asked);
   return html`
     <${Loaded} result=${result}>
       ${(page) => html`
@@ -99,10 +101,11 @@ function Contents({ prefix, params, link, space }) {
           </div>
           <div><dt>At revision</dt><dd>${page.revision}</dd></div>
         </dl>
-        ${page.keys.length > 0 && html`<${Rows} keys=${page.keys} prefix=${prefix} link=${link} />`}
+        ${page.keys.length > 0
+          && html`<${Rows} keys=${page.keys} prefix=${prefix} params=${params} link=${link} />`}
         ${(from || page.next) && html`
           <${Note}>
-            The order applies to the ${count(page.keys.length)} keys of this page.
+            The order applies to the ${plural(page.keys.length, 'key')} of this page.
             ${from && html` <a href=${hrefWith({ from: null })}>First page</a>`}
             ${page.next && html` <a href=${hrefWith({ from: page.next })}>Next page</a>`}
           <//>`}`}
@@ -120,10 +123,10 @@ const SECTIONS = [
 ];
 
 export function Prefix(props) {
-  const { prefix, separator, link } = props;
-  const [creating, setCreating] = useState(false);
+  const { prefix, params, separator, link } = props;
+  const [creating, setCreating] = useState(() => Boolean(draftAt({ prefix })));
   // Counting and watching all keys is too much for a first look.
-  const [open, setOpen] = useState(prefix !== '');
+  const open = prefix !== '' || params.prefix != null;
   const space = href('space', { prefix, separator: separator === '/' ? null : separator });
   return html`
     <header>
@@ -134,9 +137,9 @@ export function Prefix(props) {
           : 'All keys'}
       </h2>
       <div class="actions">
-        <a class="button" href=${space}>Space</a>
+        ${!isRestricted() && html`<a class="button" href=${space}>Space</a>`}
         ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
-        ${mayWriteKeys() && html`<button onClick=${() => setCreating(true)}>New key</button>`}
+        ${mayWriteUnder(prefix) && html`<button onClick=${() => setCreating(true)}>New key</button>`}
         <${Reload} />
       </div>
     </header>
@@ -148,6 +151,6 @@ export function Prefix(props) {
     ${!creating && !open && html`
       <${Empty} title="Select a key or a prefix">
         <p>A key shows its value and history, and a prefix its keys and recent changes.</p>
-        <button onClick=${() => setOpen(true)}>Show all keys</button>
+        ${!isRestricted() && html`<a class="button" href=${hrefWith({ prefix })}>Show all keys</a>`}
       <//>`}`;
 }

@@ -1,12 +1,13 @@
 // Puts a prefix, a key or a namespace back as it was. The address holds the question, so a preview
 // has a link.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { useGet } from '/api.js';
+import { session, useGet } from '/api.js';
 import { b64, raw, shown, typed } from '/bytes.js';
 import { count, plural, sentence } from '/format.js';
+import { mayWriteKey, mayWriteUnder } from '/rights.js';
 import { go, href, hrefWith } from '/route.js';
 import { Badge, Banner, Empty, Loaded, Note, Table, submit } from '/ui.js';
-import { Bypass, ask, mayWriteKeys } from '/writes.js';
+import { Bypass, ask } from '/writes.js';
 
 /** The point that the console finds by itself. */
 export const LATEST = 'deletion';
@@ -101,6 +102,7 @@ function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
         <b>${subject}</b> only.${' '}
         <a href=${hrefWith({ only: null })}>Preview the whole prefix</a>.${' '}`}
       ${plan.notes.join(' ')}
+      ${plan.leased > 0 && ` With a lease: ${plural(plan.leased, 'key')}.`}
       ${kinds.length > 0 && ` Objects to write: ${kinds.join(', ')}.`}
     <//>
     ${plan.ambiguous && html`
@@ -114,7 +116,7 @@ function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
     <${Remainder} ...${plan.remainder} />
     <div class="bar">
       <${Counts} counts=${counts} />
-      ${writes !== '0' && mayWriteKeys()
+      ${writes !== '0' && (only ? mayWriteKey(only) : mayWriteUnder(prefix))
         && html`
           <button class="primary" onClick=${apply}>
             ${isDeletion ? 'Undo the deletion' : `Revert to revision ${revision}`}
@@ -133,7 +135,7 @@ function Plan({ plan, prefix, only, exact, all: withRoutine, link, onDone }) {
     <${Note}>
       Revision ${revision} compared with revision ${since}. This is only a preview.
       ${steps.length < all && ` It lists ${count(steps.length)} of ${count(all)} keys.`}
-      ${!mayWriteKeys() && ' To apply it, start the console with --allow-writes.'}
+      ${!session.get().allowWrites && ' To apply it, start the console with --allow-writes.'}
     <//>`;
 }
 
@@ -141,7 +143,7 @@ export function Preview({ point, since, deletion, from, to, ...props }) {
   const result = useGet('revert-preview', {
     ...scope(props), point: point === LATEST ? null : point, zone: zone(), since, deletion, from,
     to, all: props.all, exact: props.exact,
-  });
+  }, { mode: since ? 'fixed' : 'scan', revisionOf: (plan) => plan.since });
   return html`
     <${Loaded} result=${result} hints=${{ compacted: COMPACTED }} waiting="Comparing…">
       ${(plan) => html`<${Plan} ...${props} plan=${plan} />`}
@@ -151,7 +153,7 @@ export function Preview({ point, since, deletion, from, to, ...props }) {
 export function Revert({ prefix, params, link }) {
   const [done, setDone] = useState();
   const { point = '', only } = params;
-  const reach = useGet('reach');
+  const reach = useGet('reach', {}, { mode: 'fixed' });
   const since = /^[1-9]\d{0,17}$/.test(params.since ?? '') ? params.since : null;
   const exact = Boolean(params.exact);
   const form = useRef();

@@ -1,5 +1,5 @@
-import { html, useState } from '/lib/preact.js';
-import { useGet } from '/api.js';
+import { html, useRef } from '/lib/preact.js';
+import { generation, reload, useGet } from '/api.js';
 import { ancestors, b64, raw, shown } from '/bytes.js';
 import { nameOf } from '/cluster.js';
 import { count, millis, plural, seconds, size } from '/format.js';
@@ -98,10 +98,13 @@ function Usage({ usage, params }) {
     </div>`;
 }
 
-function Scan({ params, fresh }) {
+function Scan({ params }) {
   const { prefix = '', separator, depth } = params;
+  // A member may answer with a recent scan, but not after a reload.
+  const fresh = generation.use() !== useRef(generation.get()).current;
   const result = useGet('usage',
-    { prefix: b64(prefix), separator: separator && b64(separator), depth, fresh });
+    { prefix: b64(prefix), separator: separator && b64(separator), depth, fresh },
+    { mode: 'scan' });
   return html`
     <${Loaded} result=${result} hints=${HINTS}
       waiting="Adding up the keys. A large store takes a while…">
@@ -113,8 +116,6 @@ export function Space({ params }) {
   const { prefix = '', separator } = params;
   // The first level alone is often a single prefix, such as /registry/.
   const depth = ['1', '2', '3'].includes(params.depth) ? params.depth : prefix ? '1' : '2';
-  const [scan, setScan] = useState({ count: 0 });
-  const here = hrefWith({});
   const depths = ['1', '2', '3'].map((each) => [each, hrefWith({ depth: each }), each === depth]);
   return html`
     <div class="bar page">
@@ -129,8 +130,8 @@ export function Space({ params }) {
         <span class="muted">Levels</span>
         <${Tabs} kind="choice" label="Levels" items=${depths} />
         <a class="button" href=${href('keys', { prefix, separator })}>Browse</a>
-        <button onClick=${() => setScan({ count: scan.count + 1, of: here })}>Scan again</button>
+        <button onClick=${reload}>Scan again</button>
       </div>
     </div>
-    <${Scan} key=${scan.count} params=${{ ...params, depth }} fresh=${scan.of === here} />`;
+    <${Scan} key=${hrefWith({})} params=${{ ...params, depth }} />`;
 }

@@ -1,11 +1,11 @@
 // The lazy tree of keys, which also lists the matches of a search. It follows the tree pattern of
 // WAI-ARIA, with flat rows that state their level.
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { changes, generation, get, useGet } from '/api.js';
+import { beginRead, freshness, generation, get, pulse } from '/api.js';
 import { ancestors, b64, raw } from '/bytes.js';
-import { count, size } from '/format.js';
+import { count, plural, size } from '/format.js';
 import { href } from '/route.js';
-import { Empty, Failure, Icon, Loading, Note } from '/ui.js';
+import { Empty, Failure, Icon, Loading, Note, Outdated } from '/ui.js';
 
 /** A page may be empty although more follow. So many are read before the user is asked. */
 const EMPTY_PAGES_MAX = 20;
@@ -21,17 +21,18 @@ function entry(child) {
 
 /** Appends pages to a level until it has `wanted` entries. */
 async function extend(level, wanted, readPage) {
-  let { entries, next, scanned } = level;
+  let { entries, next, scanned, revision } = level;
   for (let empty = 0; empty < EMPTY_PAGES_MAX; ) {
     const page = await readPage(next);
     const found = (page.children ?? page.keys).map(entry);
     entries = entries.concat(found);
     scanned += Number(page.scanned ?? 0);
     next = page.next;
+    revision ??= page.revision;
     empty += found.length ? 0 : 1;
     if (!next || entries.length >= wanted) break;
   }
-  return { entries, next, scanned };
+  return { entries, next, scanned, revision };
 }
 
 /** Returns the levels by prefix, and functions that read one anew and that read more of it. */
@@ -47,13 +48,14 @@ function useLevels({ separator, search, deleted }) {
       prefix: b64(prefix), from, deleted,
       ...(search ? { part: b64(search) } : { separator: b64(separator) }),
     }, abort.signal);
-    const when = { age: generation.get(), changed: changes.get().count };
+    const when = { age: generation.get(), pulse: pulse.get() };
+    const stamp = beginRead();
     const pending = { ...(levels.get(prefix) ?? NONE), loading: true, ...when };
     levels.set(prefix, pending);
     rendered({});
     const level = await extend(start, wanted, readPage).catch((error) => ({ ...start, error }));
     if (levels.get(prefix) !== pending) return;
-    levels.set(prefix, { ...level, ...when });
+    levels.set(prefix, { ...level, ...when, stamp: stamp(level.revision) });
     rendered({});
   }
 
@@ -74,9 +76,9 @@ function rowsOf(prefix, depth, levels, isOpen) {
     row.siblings = level.next ? -1 : level.entries.length;
     return open ? [row, ...rowsOf(each.bytes, depth + 1, levels, isOpen)] : [row];
   });
-  if (level.next || level.error || (level.loading && !rows.length)) {
+  if (level.next || level.error || (level.loading && !level.stamp)) {
     const failed = level.error && `Try again: ${level.error.message}`;
-    const name = level.loading ? 'Loading…' : failed || 'Show more';
+    const name = level.loading && !level.stamp ? 'Loading…' : failed || 'Show more';
     rows.push({ id: `more${prefix}`, kind: 'more', name, depth, parent: prefix, level });
   }
   return rows;
@@ -125,7 +127,7 @@ function Rows({ rows, label, selected, onActivate, setOpen }) {
   async function activate(index) {
     await onActivate(rows[index]);
     if (rows[index].kind === 'more') {
-      requestAnimationFrame(() => document.activeElement === document.body && focus(index));
+      requestAnimationFrame(() => document.activeElement.contains(list.current) && focus(index));
     }
   }
 
@@ -155,15 +157,8 @@ function Rows({ rows, label, selected, onActivate, setOpen }) {
     </div>`;
 }
 
-/** Links to the prefixes and keys that the roles of the user allow to read. */
-function Readable() {
-  const readable = (useGet('rights').data?.roles ?? []).flatMap((role) => role.permissions)
-    .filter(({ type, scope }) => type !== 'write' && (scope === 'prefix' || scope === 'key'));
-  const link = ({ scope, key }) => href('keys', { [scope === 'key' ? 'key' : 'root']: raw(key) });
-  return html`
-    Enter a prefix that this user may read.
-    ${readable.map((each) => html`<br /><a class="mono" href=${link(each)}>${each.key.text}</a>`)}`;
-}
+const readable = ({ scope, key }) => (scope === 'prefix' || scope === 'key')
+  && href('keys', { [scope === 'key' ? 'key' : 'root']: raw(key) });
 
 /** `selected` is {kind, bytes}. A change of the other properties needs a new component. */
 export function Tree({ root, separator, search, deleted, selected, onSelect }) {
@@ -178,40 +173,40 @@ export function Tree({ root, separator, search, deleted, selected, onSelect }) {
       && ancestors(prefix, separator, root.length).length < 3);
   const rows = rowsOf(root, 0, levels, isOpen);
   const age = generation.use();
-  const watched = changes.use();
-  const hasChanged = (prefix, level) => !level.loading && level.changed !== watched.count
-    && (prefix.startsWith(watched.prefix) || watched.prefix.startsWith(prefix));
-  const isOld = (prefix, level) => level?.age !== age || (!search && hasChanged(prefix, level));
+  const beat = pulse.use();
+  const needed = [root, ...rows.filter((row) => row.open).map((row) => row.bytes)];
+  const stateOf = (level) =>
+    level?.stamp && !level.loading && freshness(level.stamp, search ? 'scan' : 'follow');
+  const isOld = (level) => level?.age !== age || (level.pulse !== beat && stateOf(level) === 'due');
 
   useEffect(() => {
     if (!selected?.bytes.startsWith(root) || selectedId === clicked.current) return;
     ancestors(selected.bytes, separator, root.length).forEach((prefix) => setOpen(prefix, true));
   }, [selectedId]);
   useEffect(() => {
-    const needed = [root, ...rows.filter((row) => row.open).map((row) => row.bytes)];
-    needed.filter((prefix) => isOld(prefix, levels.get(prefix))).forEach(readAnew);
+    needed.filter((prefix) => isOld(levels.get(prefix))).forEach(readAnew);
   });
 
   function onActivate(row) {
-    if (row.kind === 'more') return row.level.loading || readMore(row.parent);
+    if (row.kind === 'more') return readMore(row.parent);
     if (row.kind === 'prefix') setOpen(row.bytes, !row.open);
     clicked.current = row.id;
     return onSelect(row);
   }
 
   const top = levels.get(root);
-  if (!top || (top.loading && !top.entries.length && !top.next)) return html`<${Loading} />`;
+  if (!top?.stamp) return html`<${Loading} />`;
   if (top.error && !top.entries.length) {
-    return html`<${Failure} error=${top.error} hints=${{ denied: html`<${Readable} />` }} />`;
+    return html`<${Failure} error=${top.error} readable=${readable} />`;
   }
   return html`
+    ${needed.some((prefix) => stateOf(levels.get(prefix)) === 'outdated') && html`<${Outdated} />`}
     ${rows.length
       ? html`<${Rows} rows=${rows} label=${search ? 'Matches' : 'Keys'} selected=${selectedId}
           onActivate=${onActivate} setOpen=${setOpen} />`
       : html`<${Empty} title=${search ? 'No key matches' : 'No keys'} />`}
     ${search && html`
       <${Note}>
-        ${count(top.entries.length)} found in ${top.next ? 'the first' : 'all'}${' '}
-        ${count(top.scanned)} keys
+        ${count(top.entries.length)} found in ${top.next && 'the first '}${plural(top.scanned, 'key')}
       <//>`}`;
 }

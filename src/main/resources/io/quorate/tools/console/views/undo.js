@@ -16,8 +16,10 @@ const LIST = { deletion: null, under: null, span: null, exact: null, beside: nul
 
 const text = (bytes) => shown(bytes ?? '');
 
+const readable = ({ scope, key }) => scope === 'prefix' && href('undo', { prefix: raw(key) });
+
 function Coverage() {
-  return useGet('reach').data?.lines.map((line) => html`<${Note}>${line}<//>`);
+  return useGet('reach', {}, { mode: 'fixed' }).data?.lines.map((line) => html`<${Note}>${line}<//>`);
 }
 
 /** For the overview. */
@@ -47,17 +49,17 @@ function Filters({ params }) {
 }
 
 const Rows = ({ page }) => html`
-  <${Table} columns=${[`Time (${zone()})`, '>Keys', 'What', '>Actions']}>
+  <${Table} columns=${[`Time (${zone()})`, '>Keys without a lease', 'What', '>Actions']}>
     ${page.deletions.map(({ deletion, ...row }) => html`
       <tr key=${deletion}>
-        <td class="nowrap">${moment(row.time)}</td>
+        <td class="when">${moment(row.time)}</td>
         <td class="number">${count(row.keys)}</td>
         <td class="clip" title=${row.where}>
           ${row.existsAgain && html`<${Badge}>exists again<//> `}
           ${row.routine && html`<${Badge}>routine<//> `}
           ${row.where}
         </td>
-        <td class="number nowrap">
+        <td class="actions">
           <a href=${hrefWith({ deletion, under: raw(page.prefix) || null })}>Preview undo</a>
         </td>
       </tr>`)}
@@ -67,12 +69,12 @@ function List({ params }) {
   const result = useGet('deletions', {
     ...Object.fromEntries(FILTERS.map(([name]) => [name, text(params[name])])),
     prefix: b64(params.prefix ?? ''), all: Boolean(params.all), zone: zone(),
-  });
+  }, { mode: 'scan' });
   const isSpan = params.from && !params.namespace && !params.kind;
   return html`
     <${Card} title="Recent deletions" aside=${html`<${Reload} />`}>
       <${Filters} params=${params} />
-      <${Loaded} result=${result} waiting="Reading the history…">
+      <${Loaded} result=${result} waiting="Reading the history…" readable=${readable}>
         ${(page) => html`
           ${page.deletions.length
             ? html`<${Rows} page=${page} />`

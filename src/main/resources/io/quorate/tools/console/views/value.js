@@ -1,7 +1,8 @@
-import { html, useMemo, useState } from '/lib/preact.js';
+import { html, useMemo } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64 } from '/bytes.js';
 import { plural } from '/format.js';
+import { flag } from '/route.js';
 import { Empty, Icon, Loaded, Note } from '/ui.js';
 
 const COLORED_CHARACTERS_MAX = 64 * 1024;
@@ -14,8 +15,15 @@ const TOKENS = {
 
 TOKENS.kubernetes = TOKENS.yaml;
 
+/** Up to 100 lines, or a part of a long one. */
+const CHUNK = /(?:[^\n]{0,500}\n){1,100}|[^\n]{1,8000}\n?/gu;
+
 function colored(text, format) {
-  if (!TOKENS[format] || text.length > COLORED_CHARACTERS_MAX) return text;
+  // The browser lays out only the chunks that are in sight.
+  if (text.length > COLORED_CHARACTERS_MAX) {
+    return text.match(CHUNK).map((chunk) => html`<span class="chunk">${chunk}</span>`);
+  }
+  if (!TOKENS[format]) return text;
   const parts = [];
   let at = 0;
   for (const match of text.matchAll(TOKENS[format])) {
@@ -66,8 +74,8 @@ export function Lines({ diff }) {
 
 /** The difference of a key between two revisions. */
 export function Difference({ bytes, from, to, reveal, onReveal }) {
-  const [unfold, setUnfold] = useState(false);
-  const result = useGet('diff', { key: b64(bytes), from, to, reveal, unfold });
+  const [unfold, setUnfold] = flag('unfold');
+  const result = useGet('diff', { key: b64(bytes), from, to, reveal, unfold }, { mode: 'fixed' });
   return html`
     <${Loaded} result=${result}>
       ${(diff) => (diff.hidden

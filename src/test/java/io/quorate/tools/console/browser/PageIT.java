@@ -145,7 +145,7 @@ class PageIT {
     try (Tab other = chromium.tab(console)) {
       other.open("keys?key=/app/config");
       other.shows("no valid token");
-      other.withToken().shows("Members");
+      assertThat(other.withToken().value()).containsText("replicas");
     }
   }
 
@@ -180,7 +180,7 @@ class PageIT {
     tab.link("Hex").click();
     assertThat(tab.value()).containsText("7b 22");
     tab.link("History").click();
-    tab.shows("History ends at");
+    tab.shows("no earlier change of this key");
     assertThat(tab.page.locator(".changes")).containsText(Pattern.compile("unknown|\\d\\d:\\d\\d"));
     tab.page.reload();
     assertThat(tab.page.locator(".diff .removed")).containsText("\"replicas\": 2");
@@ -267,6 +267,10 @@ class PageIT {
     assertThat(tab.page.content()).doesNotContain("c2VzYW1l");
     tab.button("Reveal").click();
     assertThat(tab.value()).containsText("c2VzYW1l");
+    tab.link("History").click();
+    tab.button("Hide").click();
+    tab.link("Value").click();
+    tab.button("Reveal").click();
     tab.page.reload();
     tab.shows("This value is a secret");
   }
@@ -320,7 +324,7 @@ class PageIT {
     assertThat(valueOf("/typed/key")).isEqualTo("before");
     tab.press("Enter");
     tab.shows("The key does not exist");
-    assertThat(tab.link("Value")).isFocused();
+    assertThat(tab.page.locator(".detail:focus-within")).isVisible();
   }
 
   @Test
@@ -692,27 +696,36 @@ class PageIT {
     await(auth.enable());
 
     tab.open("access");
-    logIn("root", "wrong");
+    tab.logIn("root", "wrong");
     tab.shows("invalid user ID or password");
-    logIn("root", "sesame");
+    tab.logIn("root", "sesame");
     assertThat(tab.row("Roles", "reader")).containsText("read under /app/");
     assertThat(tab.row("Users", "reader")).isVisible();
 
     tab.button("Log out").click();
-    logIn("reader", "sesame");
+    tab.logIn("reader", "sesame");
     tab.shows("Permission denied");
     tab.link("Keys").click();
-    tab.shows("Enter a prefix that this user may read");
+    tab.shows("This user may read only some keys");
     tab.link("/app/").click();
     assertThat(tab.find(AriaRole.TEXTBOX, "Only under the prefix")).hasValue("/app/");
     tab.item("config").click();
     assertThat(tab.value()).containsText("replicas");
+    assertThat(tab.page.locator(".top .tabs a"))
+        .hasText(new String[] {"Overview", "Keys", "Undo", "Leases"});
+    assertThat(tab.page.locator(".detail header button")).hasCount(1);
+    tab.link("Undo").click();
+    tab.link("/app/").click();
+    assertThat(tab.find(AriaRole.TEXTBOX, "Prefix")).hasValue("/app/");
+    tab.link("Overview").click();
+    assertThat(tab.row("Members", "m1")).isVisible();
+    assertThat(tab.card("Members").locator("button")).hasCount(0);
 
     // Another window logs out.
     tab.page.evaluate(
         "fetch('/api/logout', {method: 'POST', body: '{}', headers: {'Content-Type':"
             + " 'application/json', Authorization: 'Bearer ' + localStorage.token}})");
-    logIn("root", "sesame");
+    tab.logIn("root", "sesame");
     assertThat(tab.button("root")).isVisible();
     tab.page.evaluate(
         "fetch('/api/login', {method: 'POST', body: JSON.stringify({user: 'reader',"
@@ -720,11 +733,5 @@ class PageIT {
             + " headers: {'Content-Type': 'application/json',"
             + " Authorization: 'Bearer ' + localStorage.token}})");
     assertThat(tab.button("reader")).isVisible();
-  }
-
-  private void logIn(String user, String password) {
-    tab.find(AriaRole.TEXTBOX, "User").fill(user);
-    tab.page.getByLabel("Password").fill(password);
-    tab.button("Log in").click();
   }
 }

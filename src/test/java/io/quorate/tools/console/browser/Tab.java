@@ -9,6 +9,7 @@ import com.microsoft.playwright.options.AriaRole;
 import io.quorate.base.WaitLimit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 
 /** A tab in a browser profile of its own. Closing it fails if the browser has logged an error. */
@@ -16,6 +17,9 @@ final class Tab implements AutoCloseable {
   final Page page;
   private final ConsoleProcess console;
   private final List<String> errors = new ArrayList<>();
+
+  /** How often the browser has asked whether to leave the page. The answer is no. */
+  int questions;
 
   Tab(Browser browser, ConsoleProcess console) {
     this.console = console;
@@ -29,6 +33,11 @@ final class Tab implements AutoCloseable {
       }
     });
     page.onDialog(dialog -> {
+      if (dialog.type().equals("beforeunload")) {
+        questions++;
+        dialog.dismiss();
+        return;
+      }
       errors.add("a script opened the dialog " + dialog.message());
       dialog.dismiss();
     });
@@ -42,7 +51,7 @@ final class Tab implements AutoCloseable {
   /** Opens the URL that the console printed. */
   Tab withToken() {
     page.navigate(console.url());
-    assertThat(page).hasURL(console.link("overview"));
+    assertThat(page).hasURL(Pattern.compile("#/"));
     return this;
   }
 
@@ -99,6 +108,12 @@ final class Tab implements AutoCloseable {
   void confirm(String action, String notice) {
     answer(action);
     assertThat(page.locator(".notice")).containsText(notice);
+  }
+
+  void logIn(String user, String password) {
+    find(AriaRole.TEXTBOX, "User").fill(user);
+    page.getByLabel("Password").fill(password);
+    button("Log in").click();
   }
 
   void press(String... keys) {

@@ -2,13 +2,15 @@ package io.quorate.tools.console;
 
 import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.quorate.tools.console.Failure.Code;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-class LatestScanTest {
+class AttendedScanTest {
   private final CompletableFuture<Boolean> begun = new CompletableFuture<>();
   private final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
 
@@ -23,15 +25,16 @@ class LatestScanTest {
   }
 
   @Test
-  void endsThePreviousScanAndReleasesItsCaller() {
-    try (Workers workers = new Workers("scan", 3)) {
-      LatestScan scans = new LatestScan(workers);
-      var first = CompletableFuture.supplyAsync(() -> scans.run(this::endless), workers);
-      get(begun);
-      assertThat(scans.run(() -> new Json().flag("done", true))).hasToString("{\"done\":true}");
-      assertThat(get(interrupted)).isTrue();
-      Code code = get(first.handle((json, e) -> Failure.of(e).code()));
-      assertThat(code).isEqualTo(Code.FAILED);
-    }
+  void interruptsTheScanOfAPageThatHasLeft() {
+    OutputStream closed =
+        new OutputStream() {
+          @Override
+          public void write(int each) throws IOException {
+            get(begun);
+            throw new IOException("Broken pipe");
+          }
+        };
+    assertThatIOException().isThrownBy(() -> AttendedScan.run(this::endless, closed));
+    assertThat(get(interrupted)).isTrue();
   }
 }

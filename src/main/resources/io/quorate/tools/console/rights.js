@@ -1,0 +1,42 @@
+// What the user may do, so that the page offers nothing else. The members enforce it.
+import { get, leaderless, session } from '/api.js';
+import { raw } from '/bytes.js';
+import { store } from '/store.js';
+
+/** The answer of /api/rights with its `user`; null before the first one. */
+export const rights = store(null);
+
+const current = () => (rights.get()?.user === session.get()?.user ? rights.get() : null);
+
+/** If no member can tell, as without a leader, nothing new is withheld. */
+export async function readRights(signal) {
+  const { user } = session.get();
+  const found = await get('rights', {}, signal).catch(() => current() ?? { root: true });
+  if (!signal.aborted) rights.set({ ...found, user });
+}
+
+export const isRoot = () => Boolean(current()?.root);
+
+/** False until the rights are known. */
+export const isRestricted = () => Boolean(current()?.roles);
+
+/** The permissions to 'read' or to 'write'. */
+export const permissions = (access) => (current()?.roles ?? [])
+  .flatMap((role) => role.permissions).filter(({ type }) => type.includes(access));
+
+function covers({ scope, key, rangeEnd }, bytes) {
+  if (scope === 'key') return bytes === raw(key);
+  return bytes >= raw(key) && (scope === 'from' || bytes < raw(rangeEnd));
+}
+
+export const mayMaintain = () => session.get().allowWrites && isRoot();
+
+/** Keys that were read without a leader can only be looked at. */
+const mayWriteIf = (test) => session.get().allowWrites && !leaderless.get()
+  && (isRoot() || permissions('write').some(test));
+
+export const mayWriteKey = (bytes) => mayWriteIf((each) => covers(each, bytes));
+
+/** Whether any key under `prefix` may be written. */
+export const mayWriteUnder = (prefix) =>
+  mayWriteIf((each) => covers(each, prefix) || raw(each.key).startsWith(prefix));
