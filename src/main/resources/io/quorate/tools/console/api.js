@@ -161,7 +161,7 @@ export function freshness(stamp, mode) {
  */
 export function useGet(path, params = {}, { mode = 'follow', version, revisionOf } = {}) {
   const age = generation.use();
-  const request = JSON.stringify([path, params, mode === 'scan' && age]);
+  const request = JSON.stringify([path, params]);
   const [state, setState] = useState({});
   const [turn, setTurn] = useState(0);
   const isReading = useRef();
@@ -175,12 +175,12 @@ export function useGet(path, params = {}, { mode = 'follow', version, revisionOf
       .then((result) => {
         if (abort.signal.aborted) return;
         isReading.current = false;
-        setState({ request, ...result });
+        setState({ request, age, ...result });
       });
     return () => abort.abort();
   }, [request, version, turn, age]);
 
-  const isAnswered = state.request === request;
+  const isAnswered = state.request === request && (mode !== 'scan' || state.age === age);
   const effective = { not_found: 'follow', unsupported: 'fixed' }[state.error?.code] ?? mode;
   const fresh = isAnswered && freshness(state.stamp, effective);
   useEffect(() => {

@@ -1,5 +1,5 @@
 // The page of a prefix: a header, and below it the SECTIONS.
-import { html, useState } from '/lib/preact.js';
+import { html, useRef, useState } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
 import { draftAt } from '/drafts.js';
@@ -11,7 +11,7 @@ import { Editor } from '/views/editor.js';
 import { Live } from '/views/live.js';
 import { LATEST, Revert } from '/views/revert.js';
 
-/** A prefix with more keys is scanned only on request. */
+/** A prefix with more keys is scanned, and counted again, only on request. */
 const CHEAP_KEYS_MAX = 100000;
 
 const COLUMNS = {
@@ -89,7 +89,9 @@ function Rows({ keys, prefix, params, link }) {
 function Contents({ prefix, params, link, space }) {
   const from = /^[\w-]+$/.test(params.from ?? '') ? params.from : null;
   const asked = { prefix: b64(prefix), from, deleted: Boolean(params.deleted) };
-  const result = useGet('prefix', asked);
+  const mode = useRef('follow');
+  const result = useGet('prefix', asked, { mode: mode.current });
+  if (result.data) mode.current = result.data.count > CHEAP_KEYS_MAX ? 'scan' : 'follow';
   return html`
     <${Loaded} result=${result}>
       ${(page) => html`
