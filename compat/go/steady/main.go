@@ -1,8 +1,9 @@
 // Steady sends the traffic of a Kubernetes control plane at a fixed rate, and prints one line for
-// each window: latency from the planned start of a call, and CPU and memory of the given processes.
+// each window: latency from the planned start of a call, CPU and memory of the given processes,
+// what the machine wrote to its disks, and what the members sent to each other.
 // It overwrites keys under /registry and compacts, so compat/steady gives it a cluster of its own.
 //
-//	steady -endpoints a,b,c -pids 1,2,3 [-writes 300] [-objects 10000] [-for 3m] [-window 30s]
+//	steady -endpoints a,b,c -pids 1,2,3 [-writes 300] [-objects 10000] [-for 3m] [-window 30s] [-compressible]
 //
 // Three clients stand for API servers. Each watches 20 prefixes with prev_kv. Objects have 1 to
 // 16 KB and are updated by compare-and-set; a fifth of the writes are events with a lease. There is
@@ -14,7 +15,9 @@ import (
 	"encoding/binary"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand"
+	"net/http"
 	"os"
 	"sort"
 	"strconv"
@@ -40,10 +43,12 @@ var (
 	objects   = flag.Int("objects", 10000, "number of objects")
 	duration  = flag.Duration("for", 3*time.Minute, "length of the run")
 	window    = flag.Duration("window", 30*time.Second, "time between two lines")
+	isText    = flag.Bool("compressible", false, "write values that compress like pods, instead of random bytes")
 
 	put, get, lag      samples
 	failures, revision atomic.Int64
-	noise              = make([]byte, 16<<10)
+	noise              = make([]byte, 16<<20)
+	metrics            = http.Client{Timeout: 10 * time.Second}
 )
 
 type samples struct {
@@ -76,7 +81,8 @@ func key(n int) string { return fmt.Sprintf("/registry/kind%d/space%d/object%d",
 // value begins with the time of the call, from which watchers take their lag.
 func value(n int, planned time.Time) string {
 	size := [...]int{1, 1, 2, 2, 3, 4, 6, 16}[n/kinds%8] << 10
-	return string(append(binary.BigEndian.AppendUint64(nil, uint64(planned.UnixNano())), noise[8:size]...))
+	from := rand.Intn(len(noise) - size)
+	return string(append(binary.BigEndian.AppendUint64(nil, uint64(planned.UnixNano())), noise[from+8:from+size]...))
 }
 
 func call(name string, record *samples, planned time.Time, do func(context.Context) error) {
@@ -100,9 +106,13 @@ func every(period time.Duration, do func(turn int, planned time.Time)) {
 	}
 }
 
+func number(text string) float64 {
+	n, _ := strconv.ParseFloat(text, 64)
+	return n
+}
+
 // usage gives the CPU seconds and the MiB of anonymous memory of the members.
 func usage() (cpu, memory float64) {
-	number := func(text string) float64 { n, _ := strconv.ParseFloat(text, 64); return n }
 	for _, pid := range strings.FieldsFunc(*pids, func(r rune) bool { return r == ',' }) {
 		stat, _ := os.ReadFile("/proc/" + pid + "/stat")
 		status, _ := os.ReadFile("/proc/" + pid + "/status")
@@ -119,15 +129,34 @@ func usage() (cpu, memory float64) {
 	return
 }
 
-func connect() (*etcd.Client, error) {
-	config := etcd.Config{Endpoints: strings.Split(*endpoints, ","), Logger: zap.NewNop()}
-	if *ca != "" {
-		var err error
-		if config.TLS, err = (transport.TLSInfo{TrustedCAFile: *ca, CertFile: *cert, KeyFile: *certKey}).ClientConfig(); err != nil {
-			return nil, err
+// written gives the MiB that the machine has written to its disks.
+func written() float64 {
+	counters := must(os.ReadFile("/proc/vmstat"))
+	_, rest, _ := strings.Cut(string(counters), "pgpgout ")
+	return number(strings.Fields(rest)[0]) / 1024
+}
+
+// sent gives the MiB that the members have sent to each other.
+func sent() (total float64) {
+	for endpoint := range strings.SplitSeq(*endpoints, ",") {
+		response := must(metrics.Get(endpoint + "/metrics"))
+		page := must(io.ReadAll(response.Body))
+		response.Body.Close()
+		for line := range strings.Lines(string(page)) {
+			if strings.HasPrefix(line, "etcd_network_peer_sent_bytes_total{") {
+				total += number(strings.Fields(line)[1]) / (1 << 20)
+			}
 		}
 	}
-	return etcd.New(config)
+	return
+}
+
+func must[T any](result T, err error) T {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	return result
 }
 
 func main() {
@@ -137,13 +166,20 @@ func main() {
 		os.Exit(2)
 	}
 	rand.New(rand.NewSource(1)).Read(noise)
+	if *isText {
+		// Three random bits in each byte shrink about 2.6 times, as pods in production do.
+		for i := range noise {
+			noise[i] = '0' + noise[i]&7
+		}
+	}
+	config := etcd.Config{Endpoints: strings.Split(*endpoints, ","), Logger: zap.NewNop()}
+	if *ca != "" {
+		config.TLS = must(transport.TLSInfo{TrustedCAFile: *ca, CertFile: *cert, KeyFile: *certKey}.ClientConfig())
+		metrics.Transport = &http.Transport{TLSClientConfig: config.TLS}
+	}
 	var clients [3]*etcd.Client
 	for i := range clients {
-		client, err := connect()
-		if err != nil {
-			panic(err)
-		}
-		clients[i] = client
+		clients[i] = must(etcd.New(config))
 	}
 	known := make([]atomic.Int64, *objects)
 	update := func(ctx context.Context, n int, planned time.Time) error {
@@ -235,13 +271,16 @@ func main() {
 		}
 	})
 
-	before, _ := usage()
+	cpuBefore, _ := usage()
+	diskBefore, peersBefore := written(), sent()
 	for passed := *window; passed <= *duration; passed += *window {
 		time.Sleep(*window)
 		cpu, memory := usage()
-		fmt.Printf("%6s  p50/p99/max ms: write %s  get %s  watch %s   CPU %.0f %%  memory %.0f MiB  failures %d\n",
-			passed, put.drain(), get.drain(), lag.drain(), 100*(cpu-before)/window.Seconds(), memory, failures.Load())
-		before = cpu
+		disk, peers, seconds := written(), sent(), window.Seconds()
+		fmt.Printf("%6s  p50/p99/max ms: write %s  get %s  watch %s   CPU %.0f %%  memory %.0f MiB  disk %.2f MiB/s  peers %.2f MiB/s  failures %d\n",
+			passed, put.drain(), get.drain(), lag.drain(), 100*(cpu-cpuBefore)/seconds, memory,
+			(disk-diskBefore)/seconds, (peers-peersBefore)/seconds, failures.Load())
+		cpuBefore, diskBefore, peersBefore = cpu, disk, peers
 	}
 	if failures.Load() > 0 {
 		os.Exit(1)

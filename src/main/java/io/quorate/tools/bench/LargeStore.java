@@ -130,10 +130,6 @@ final class LargeStore implements AutoCloseable {
         .build();
   }
 
-  double mebibytes() throws IOException {
-    return collector.status(channel).getDbSize() / (double) (1 << 20);
-  }
-
   /** A backup needs the launcher of Quorate, and a member can be absent only from a majority. */
   boolean supports(String step) {
     return switch (step) {

@@ -127,10 +127,12 @@ final class LargeStoreScenario extends Scenario {
         PeriodicCompaction compaction =
             new PeriodicCompaction(member, Duration.ofSeconds(compactSeconds))) {
       Traffic traffic = new Traffic(member, store, collector);
+      double written = MeasuredCluster.writtenMebibytes();
       traffic.time("load", 0, store::load);
+      collector.put("load, written to disk, MiB", MeasuredCluster.writtenMebibytes() - written);
       collector.put("load, CPU time, s", cluster.cpuSeconds());
       collector.put("anonymous memory after the load, MiB", cluster.anonymousMebibytes());
-      collector.put("store, MiB", store.mebibytes());
+      collector.put("store's file, MiB", cluster.storeMebibytes());
       traffic.alone("warm-up");
       traffic.alone("only writes");
       for (String step : steps.stream().filter(store::supports).toList()) {

@@ -35,7 +35,6 @@ final class MeasuredCluster implements AutoCloseable {
   private static final Duration STOP_WITHIN = Duration.ofSeconds(20);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
   private static final long QUOTA_BYTES = 8L << 30;
-  private static final String ANONYMOUS = "RssAnon:";
 
   private final Map<Integer, ManagedProcess> members = new TreeMap<>();
   private final List<Endpoint> endpoints = new ArrayList<>();
@@ -98,7 +97,7 @@ final class MeasuredCluster implements AutoCloseable {
     Placement at =
         new Placement(
             "m" + member,
-            folder.resolve("m" + member),
+            dataDir(member),
             new Urls(endpoint, endpoint),
             new Urls(peerUrl(member), peerUrl(member)),
             String.join(",", cluster),
@@ -110,6 +109,10 @@ final class MeasuredCluster implements AutoCloseable {
     ManagedProcess process = new ManagedProcess("a member of " + server.name(), log, STOP_WITHIN);
     process.launch(server.program().member(at, flags));
     members.put(member, process);
+  }
+
+  private Path dataDir(int member) {
+    return folder.resolve("m" + member);
   }
 
   /** Kills a member with SIGKILL, and waits for its exit. */
@@ -193,19 +196,39 @@ final class MeasuredCluster implements AutoCloseable {
 
   /** Returns the anonymous memory of all members in MiB; NaN if the system does not tell. */
   double anonymousMebibytes() throws IOException {
-    double kibibytes = 0;
+    double mebibytes = 0;
     for (ManagedProcess member : members.values()) {
-      Path status = Path.of("/proc", Long.toString(member.pid()), "status");
-      if (!Files.exists(status)) {
-        return Double.NaN;
-      }
-      for (String line : Files.readAllLines(status)) {
-        if (line.startsWith(ANONYMOUS)) {
-          kibibytes += Long.parseLong(line.substring(ANONYMOUS.length()).strip().split(" ", 2)[0]);
-        }
-      }
+      mebibytes += mebibytes(Path.of("/proc", Long.toString(member.pid()), "status"), "RssAnon:");
     }
-    return kibibytes / 1024;
+    return mebibytes;
+  }
+
+  /**
+   * Returns the MiB that the whole machine has written to its disks so far; NaN if the system does
+   * not tell. The count of a process would include unchanged parts of the folios that it dirties.
+   */
+  static double writtenMebibytes() throws IOException {
+    return mebibytes(Path.of("/proc/vmstat"), "pgpgout ");
+  }
+
+  /**
+   * Reads a number of KiB that follows {@code name} in a file of the kernel; NaN if it has none.
+   */
+  private static double mebibytes(Path file, String name) throws IOException {
+    if (!Files.exists(file)) {
+      return Double.NaN;
+    }
+    return Files.readAllLines(file).stream()
+        .filter(line -> line.startsWith(name))
+        .mapToDouble(
+            line -> Long.parseLong(line.substring(name.length()).strip().split(" ", 2)[0]) / 1024.0)
+        .findFirst()
+        .orElse(Double.NaN);
+  }
+
+  /** Returns the size of the first member's store in MiB. Its status counts uncompressed bytes. */
+  double storeMebibytes() throws IOException {
+    return Files.size(dataDir(0).resolve("member/snap/db")) / (double) (1 << 20);
   }
 
   /** Stops all members, and kills those that do not stop in time. */

@@ -112,7 +112,8 @@ class BenchMainIT {
   @Test
   void measuresTheStepsOnAStore() {
     assertThat(figuresOf("large", "--keys=1200", "--value-bytes=8", "--rate=50", "--seconds=1"))
-        .contains("list, s", "snapshot, p99 of writes, ms", "join, s", "restart, s", "delete, s");
+        .contains("list, s", "snapshot, p99 of writes, ms", "join, s", "restart, s", "delete, s")
+        .contains("load, written to disk, MiB", "store's file, MiB");
   }
 
   @Test
