@@ -14,8 +14,8 @@ import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
-import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.InternalErrorCheck;
 import io.quorate.testkit.ProgramRunner;
 import io.quorate.testkit.Programs;
@@ -192,7 +192,7 @@ class ClientFailoverIT {
     try (EtcdClient client = connect(leader)) {
       for (int i = 0; !Files.readString(victim.logFile()).contains("no space left"); i++) {
         assertThat(i).as("puts until the disk is full").isLessThan(BALLAST_PUTS_MAX);
-        client.call(EtcdClient.PUT, GrpcCalls.putRequest("ballast", "v".repeat(200_000)));
+        client.call(EtcdClient.PUT, BulkData.put("ballast", 200_000));
       }
     }
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.proto.etcd.DefragmentRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.Product;
@@ -249,7 +250,7 @@ class EtcdScriptsIT {
   private static void writeMegabytes(ServerProcess server, int count) {
     try (EtcdClient client = new EtcdClient(server.endpoint())) {
       for (int i = 0; i < 2 * count; i++) {
-        client.call(EtcdClient.PUT, GrpcCalls.putRequest("large", "v".repeat(500_000)));
+        client.call(EtcdClient.PUT, BulkData.put("large", 500_000));
       }
     }
   }

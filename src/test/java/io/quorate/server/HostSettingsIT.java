@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.base.WaitLimit;
 import io.quorate.proto.etcd.DefragmentRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.ProgramRunner;
@@ -115,7 +116,7 @@ class HostSettingsIT {
       try (EtcdClient client = new EtcdClient(member.endpoint())) {
         await()
             .untilAsserted(() -> {
-              client.call(EtcdClient.PUT, GrpcCalls.putRequest("k", "v".repeat(200_000)));
+              client.call(EtcdClient.PUT, BulkData.put("k", 200_000));
               assertThat(backing.resolve("member/store").toFile().listFiles(File::isDirectory))
                   .hasSize(1);
             });

@@ -41,8 +41,18 @@ public record BulkData(String prefix, int keys, int paddingBytes, int valueBytes
     return RangeRequest.newBuilder().setKey(from()).setRangeEnd(end());
   }
 
+  /** Returns a value that keeps its size in the log, between members and in the store. */
+  public static ByteString incompressible(int bytes) {
+    return ByteString.copyFrom(new SeededRandom(0).nextBytes(bytes));
+  }
+
+  /** Returns a put of an {@link #incompressible} value. */
+  public static PutRequest put(String key, int bytes) {
+    return GrpcCalls.putRequest(key, "").toBuilder().setValue(incompressible(bytes)).build();
+  }
+
   public void write(EtcdClient client) {
-    ByteString value = ByteString.copyFrom(new SeededRandom(0).nextBytes(valueBytes));
+    ByteString value = incompressible(valueBytes);
     int perTxn = Math.max(1, Math.min(TXN_OPS_MAX, TXN_BYTES_MAX / (key(0).size() + valueBytes)));
     Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
     for (int first = 0; first < keys; first += perTxn) {

@@ -13,6 +13,7 @@ import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -201,7 +202,7 @@ class HostileClientsIT {
         EtcdClient.PUT,
         PutRequest.newBuilder()
             .setKey(KEY)
-            .setValue(ByteString.copyFrom(new byte[MEDIUM_VALUE_BYTES]))
+            .setValue(BulkData.incompressible(MEDIUM_VALUE_BYTES))
             .build());
   }
 
@@ -246,7 +247,7 @@ class HostileClientsIT {
         EtcdClient.PUT,
         PutRequest.newBuilder()
             .setKey(KEY.concat(ByteString.copyFromUtf8(Integer.toString(number))))
-            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .setValue(BulkData.incompressible(bytes))
             .build());
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
@@ -92,7 +93,7 @@ class LeakedConnectionsIT {
     PutRequest request =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("k"))
-            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .setValue(BulkData.incompressible(bytes))
             .build();
     await().ignoreExceptions().until(() -> client.call(EtcdClient.PUT, request).hasHeader());
   }

@@ -3,8 +3,8 @@ package io.quorate.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.etcd.PutRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.ServerProcess;
@@ -44,7 +44,7 @@ class MixedHeapsIT {
   private static CompletableFuture<String> refusalOfPut(EtcdClient client, int key, int bytes) {
     PutRequest put =
         GrpcCalls.putRequest("k" + key, "").toBuilder()
-            .setValue(ByteString.copyFrom(new byte[bytes]))
+            .setValue(BulkData.incompressible(bytes))
             .build();
     return client
         .start(EtcdClient.PUT, put)

@@ -10,6 +10,7 @@ import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
+import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
 import io.quorate.testkit.GrpcCalls;
 import io.quorate.testkit.ServerProcess;
@@ -70,7 +71,7 @@ class RetainedBytesIT {
           EtcdClient.PUT,
           PutRequest.newBuilder()
               .setKey(ByteString.copyFromUtf8(key))
-              .setValue(ByteString.copyFrom(new byte[bytes]))
+              .setValue(BulkData.incompressible(bytes))
               .setLease(lease)
               .build());
     }

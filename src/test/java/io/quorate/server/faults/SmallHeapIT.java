@@ -250,7 +250,7 @@ class SmallHeapIT {
   @Test
   @Order(5)
   void manyOfTheLargestPutsAndGetsAtOnceAreAnsweredOrRefused() {
-    ByteString value = ByteString.copyFrom(new byte[LARGEST_VALUE_BYTES]);
+    ByteString value = BulkData.incompressible(LARGEST_VALUE_BYTES);
     List<CompletableFuture<?>> calls = new ArrayList<>();
     for (int i = 0; i < TXN_OPS; i++) {
       calls.add(

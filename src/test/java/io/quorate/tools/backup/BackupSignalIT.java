@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.server.TestMember;
+import io.quorate.testkit.BulkData;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +35,9 @@ class BackupSignalIT {
   void leaveNoHalfPartAndNoUnencryptedCopy() throws Exception {
     try (TestMember member = TestMember.start(temp);
         Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      Bytes value = Bytes.wrap(BulkData.incompressible(1 << 20).toByteArray());
       for (int i = 0; i < VALUES; i++) {
-        client.put(Bytes.ofLong(i), Bytes.wrap(new byte[1 << 20])).toCompletableFuture().join();
+        client.put(Bytes.ofLong(i), value).toCompletableFuture().join();
       }
       String endpoint = "--endpoints=127.0.0.1:" + member.clients();
       terminate(start(endpoint), this::hasSnapshot);
