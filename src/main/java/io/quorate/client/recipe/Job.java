@@ -33,6 +33,7 @@ public final class Job<T> implements AutoCloseable {
   private final T value;
   private final KeyValue claim;
   private final LeaseShare share;
+  private volatile @Nullable CompletionStage<?> lastAck;
 
   Job(Client client, String id, Bytes job, T value, KeyValue claim, LeaseShare share) {
     this.client = client;
@@ -79,7 +80,7 @@ public final class Job<T> implements AutoCloseable {
    *     delivered again
    */
   public CompletionStage<Void> ack() {
-    return RecipeFuture.of(send(Txn.when(), _ -> null), _ -> null);
+    return remember(RecipeFuture.of(send(Txn.when(), _ -> null), _ -> null));
   }
 
   /**
@@ -92,8 +93,27 @@ public final class Job<T> implements AutoCloseable {
    *     lost
    */
   public CompletionStage<TxnResult> ack(Txn txn) {
-    return RecipeFuture.of(
-        send(txn, doubt -> doubt == null ? loss() : doubt), response -> resultOf(txn, response));
+    return remember(
+        RecipeFuture.of(
+            send(txn, doubt -> doubt == null ? loss() : doubt),
+            response -> resultOf(txn, response)));
+  }
+
+  private <R> CompletionStage<R> remember(CompletionStage<R> ack) {
+    lastAck = ack;
+    return ack;
+  }
+
+  /**
+   * Acknowledges a job that is still held. If the application has called {@code ack}, returns that
+   * call instead, because a plain acknowledgement would override its comparisons and writes.
+   */
+  CompletionStage<?> ackByDefault() {
+    CompletionStage<?> own = lastAck;
+    if (own != null) {
+      return own;
+    }
+    return isHeld() ? ack() : CompletableFuture.completedFuture(null);
   }
 
   /**

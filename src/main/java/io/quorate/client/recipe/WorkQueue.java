@@ -141,8 +141,9 @@ public final class WorkQueue<T> {
 
   /**
    * Takes one job after another on a new virtual thread, and passes each to {@code handler}. If
-   * that returns, the job is acknowledged. If it throws, that is logged, and the job is delivered
-   * again after a second.
+   * that returns without having called {@code ack}, the job is acknowledged. If it throws, or its
+   * own {@code ack} does not remove the job, that is logged, and the job is delivered again after a
+   * second.
    *
    * @return completes when the session is closed, and fails as {@link #take()} otherwise.
    *     Cancelling it interrupts the thread
@@ -175,8 +176,9 @@ public final class WorkQueue<T> {
     try (Job<T> job = takeBlocking()) {
       try {
         handler.handle(job);
+        BlockingClient.await(job.ackByDefault());
         if (job.isHeld()) {
-          BlockingClient.await(job.ack());
+          throw new IllegalStateException("the comparisons of its acknowledgement are false");
         }
       } catch (InterruptedException e) {
         throw e;

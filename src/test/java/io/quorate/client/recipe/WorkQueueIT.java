@@ -23,6 +23,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("java-client")
 class WorkQueueIT extends RecipeFixture {
@@ -166,5 +168,28 @@ class WorkQueueIT extends RecipeFixture {
     assertThat(Stages.get(client.get("past/malformed/" + junk)))
         .map(KeyValue::valueText)
         .hasValue("junk");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void consumerKeepsAJobWhoseOwnAckIsRefused(boolean waits) {
+    String name = "refused-" + waits;
+    Session session = Session.of(client, TTL);
+    WorkQueue<Long> queue = queue(session, name);
+    Stages.get(queue.offer(1L));
+    AtomicInteger deliveries = new AtomicInteger();
+    CompletionStage<Void> ended =
+        queue.consume(job -> {
+          Compare guard = deliveries.incrementAndGet() == 1 ? Compare.exists("no") : job.guard();
+          CompletionStage<?> ack = job.ack(Txn.when(guard).then(Put.of(name + "-done", "yes")));
+          if (waits) {
+            Stages.get(ack);
+          }
+        });
+    until(() -> Stages.get(queue.size()) == 0);
+    session.close();
+    Stages.get(ended);
+    assertThat(Stages.get(client.get(name + "-done"))).isPresent();
+    assertThat(deliveries).hasValue(2);
   }
 }
