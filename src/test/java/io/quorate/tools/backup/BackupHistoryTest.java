@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
@@ -358,15 +359,22 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(run("backup", "restore", "--target=" + backups, dir)).isOne();
     assertThat(text.toString())
         .contains("--cluster-id " + own.clusterText(), "--cluster-id " + other.clusterText());
-    assertThat(
-            run(
-                "backup",
-                "restore",
-                "--target=" + backups,
-                dir,
-                "--cluster-id=" + own.clusterText()))
-        .isZero();
-    assertThat(text.toString()).endsWith("restored revision " + revision + "\n");
+    assertThat(restoreCluster(own, "d", "")).isZero();
+    String said = text.toString();
+    assertThat(said).endsWith("restored revision " + revision + "\n");
+
+    String hint = said.split("for the other members, and add", 2)[1].lines().findFirst().get();
+    assertThat(hint).contains("--backup");
+    assertThat(restoreCluster(own, "second", hint)).as(text::toString).isZero();
+    assertThat(restoreCluster(other, "third", hint)).isOne();
+    assertThat(text.toString()).contains("is a backup of cluster " + own.clusterText());
+  }
+
+  private int restoreCluster(BackupPart of, String dir, String flags) {
+    List<String> line = new ArrayList<>(List.of("backup", "restore", "--target=" + backups));
+    line.add("--data-dir=" + temp.resolve(dir));
+    line.addAll(List.of(("--cluster-id=" + of.clusterText() + flags).split(" ")));
+    return run(line.toArray(String[]::new));
   }
 
   @Test

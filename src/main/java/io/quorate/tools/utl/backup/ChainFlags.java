@@ -93,13 +93,15 @@ final class ChainFlags {
   }
 
   private Chain named(String name, List<BackupPart> parts) throws BackupException {
-    if (clusterId.isPresent()) {
-      throw new BackupException("--backup and --cluster-id are mutually exclusive");
-    }
     BackupPart last =
         BackupPart.parse(name)
             .filter(parts::contains)
             .orElseThrow(() -> new BackupException("there is no backup with the name " + name));
+    if (clusterOr(last.cluster()) != last.cluster()) {
+      throw new BackupException(
+          "%s is a backup of cluster %s, which --cluster-id does not name"
+              .formatted(name, last.clusterText()));
+    }
     return Chain.endingWith(last, parts)
         .orElseThrow(() -> new BackupException("a part before " + name + " is missing"));
   }
@@ -109,20 +111,21 @@ final class ChainFlags {
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
     }
-    long id = lastOfEachCluster(parts).getLast().cluster();
-    if (clusterId.isPresent()) {
-      try {
-        id = Long.parseUnsignedLong(clusterId.get(), RADIX);
-      } catch (NumberFormatException e) {
-        throw new BackupException("--cluster-id is " + clusterId.get() + ", not hexadecimal", e);
-      }
-    }
-    long chosen = id;
+    long chosen = clusterOr(lastOfEachCluster(parts).getLast().cluster());
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
       throw new BackupException(
           "there is no base of cluster " + Long.toHexString(chosen) + choices(parts));
     }
     return chains;
+  }
+
+  /** The cluster that {@code --cluster-id} names, or {@code otherwise} without that flag. */
+  private long clusterOr(long otherwise) throws BackupException {
+    try {
+      return clusterId.map(id -> Long.parseUnsignedLong(id, RADIX)).orElse(otherwise);
+    } catch (NumberFormatException e) {
+      throw new BackupException("--cluster-id is " + clusterId.get() + ", not hexadecimal", e);
+    }
   }
 }
