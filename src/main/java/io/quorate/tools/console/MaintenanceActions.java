@@ -51,7 +51,7 @@ final class MaintenanceActions {
   }
 
   private static String size(Up member) {
-    return HumanBytes.of(member.status().getDbSize());
+    return HumanBytes.of(member.fileBytes());
   }
 
   Json moveLeader(Cluster cluster, Request request) {

@@ -17,6 +17,7 @@ final class Metrics {
   static final String HEAP_MAX = "jvm_memory_max_bytes";
   static final String RESIDENT = "process_resident_memory_bytes";
   static final String QUOTA = "etcd_server_quota_backend_bytes";
+  static final String FILE = "quorate_store_file_bytes";
 
   /** The series and the metrics that they come from, after {@link #kind}. */
   private static final Map<String, String> RATES =

@@ -82,6 +82,7 @@ final class Overview {
         addMetrics(json, up);
         addStatus(json, sample, up.status());
         addSize(json, "quota", (double) up.quotaBytes());
+        json.integer("dbSize", up.fileBytes());
         json.integer("counted", up.countedBytes()).labels("errors", errors(sample, up));
       }
     }
@@ -107,7 +108,6 @@ final class Overview {
         .integer("appliedIndex", status.getRaftAppliedIndex())
         .integer("revision", status.getHeader().getRevision())
         .integer("lag", applied - status.getRaftAppliedIndex())
-        .integer("dbSize", status.getDbSize())
         .integer("dbSizeInUse", status.getDbSizeInUse());
   }
 

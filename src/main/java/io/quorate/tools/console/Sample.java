@@ -36,6 +36,12 @@ record Sample(
       return metric > 0 ? (long) metric : Math.max(0, status.getDbSizeQuota());
     }
 
+    /** The size of the store's file. With compressed values, the status reports more. */
+    long fileBytes() {
+      double metric = scrape instanceof Read read ? read.metrics().value(Metrics.FILE) : 0;
+      return metric > 0 ? (long) metric : status.getDbSize();
+    }
+
     /** What the quota limits: the size in use for Quorate, and that of the file for etcd. */
     long countedBytes() {
       boolean isEtcd = scrape instanceof Read read && read.metrics().quorateVersion().isEmpty();

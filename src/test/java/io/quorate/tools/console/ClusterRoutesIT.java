@@ -220,6 +220,20 @@ class ClusterRoutesIT {
     assertThat(findings(api, "MixedQuotas")).contains("m2: --quota-backend-bytes=4000000");
   }
 
+  @Test
+  void showsTheSizeOfAFileWithCompressedValues() throws IOException {
+    Running member = start("quorate", 1).get(0);
+    Client client = client(member);
+    ApiClient api = own(new ApiClient(member.url()));
+    await()
+        .untilAsserted(() -> {
+          get(client.put("text", "x".repeat(1_000_000)));
+          JsonNode sizes = api.overview(_ -> true).at("/members/0");
+          assertThat(sizes.path("dbSize").asLong())
+              .isBetween(1L, sizes.path("dbSizeInUse").asLong() / 2);
+        });
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"quorate", "etcd"})
   void recoversFromAFullStore(String product) throws IOException {

@@ -130,10 +130,12 @@ final class MetricsPage {
 
   private void writeStore(MetricsText page) {
     long inUse = node.state().summary().countedBytes();
-    page.gauge(
+    long file = node.maintenance().fileBytes();
+    page.gauge("quorate_store_file_bytes", "Size of the store file in bytes.", file)
+        .gauge(
             "etcd_mvcc_db_total_size_in_bytes",
-            "Size of the store file in bytes.",
-            Math.max(node.maintenance().fileBytes(), inUse))
+            "Size of the store file in bytes, or the size in use if that is larger.",
+            Math.max(file, inUse))
         .gauge(
             "etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes that count towards the quota.", inUse)
         .gauge(
