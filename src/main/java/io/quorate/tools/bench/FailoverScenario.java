@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Kills the leader with SIGKILL while a client writes to a follower 1,000 times a second, and",
-      "measures the longest time without a successful write.",
+      "Measures the longest time without a successful write after the leader is killed.",
+      "The leader gets SIGKILL while a client writes to a follower 1,000 times a second.",
       ""
     })
 final class FailoverScenario extends Scenario {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures the start of a cluster, and its memory and CPU at rest after some writes, with",
-      "idle connections and watches. Then checks that all of these still work.",
+      "Measures the start of a cluster, and its memory and CPU at rest.",
+      "It rests after some writes, with idle connections and watches, which must still work then.",
       ""
     })
 final class IdleScenario extends Scenario {

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Fills a store, and runs the operations that touch all of it while a client writes at a",
-      "fixed rate. Measures the duration of each, and the latency of the writes meanwhile.",
+      "Fills a store, and measures the operations that touch all of it.",
+      "Meanwhile, a client writes at a fixed rate, and the latency of its writes is measured.",
       ""
     })
 final class LargeStoreScenario extends Scenario {

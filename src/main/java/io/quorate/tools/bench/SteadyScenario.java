@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description = {
-      "Measures latency, CPU and memory under the everyday load of a Kubernetes control plane:",
-      "writes of 1 to 16 KiB at a fixed rate, as many gets, and watches, lists, leases and",
-      "compactions. Reports the medians of the second half of the windows.",
+      "Measures latency, CPU and memory under the everyday load of a Kubernetes control plane.",
+      "The load has writes of 1 to 16 KiB at a fixed rate, as many gets, and watches, lists,",
+      "leases and compactions. Reports the medians of the second half of the windows.",
       ""
     })
 final class SteadyScenario extends Scenario {

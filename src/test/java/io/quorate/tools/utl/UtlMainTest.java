@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Messages and exit codes were recorded from etcdutl and etcdctl 3.7.3 with the same arguments. */
 class UtlMainTest extends UtlFixture {
@@ -244,5 +246,14 @@ class UtlMainTest extends UtlFixture {
     assertThat(run()).isZero();
     assertThat(run("snapshot", "restore", "--help")).isZero();
     assertThat(out.toString()).contains("--initial-cluster-token").contains("--bump-revision");
+  }
+
+  /** The list has only the first line of each description. */
+  @ParameterizedTest
+  @ValueSource(strings = {"--help", "snapshot --help", "backup --help"})
+  void describesEachSubcommandInWholeSentences(String line) {
+    assertThat(run(line.split(" "))).isZero();
+    String list = out.toString().split("\nCommands:\n", 2)[1];
+    assertThat(list.split("\n(?=  \\S)")).allMatch(command -> command.strip().endsWith("."));
   }
 }

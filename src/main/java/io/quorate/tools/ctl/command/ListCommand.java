@@ -42,8 +42,7 @@ final class ListCommand {
         "Lists one level of the key tree, or searches for keys",
         ListCommand::run,
         Flag.isSet("deleted", "list the keys of all levels that the history knows as deleted"),
-        Flag.isSet("ignore-case", "let ASCII letters of --search match in either case")
-            .orLetter("i"),
+        Flag.isSet("ignore-case", "let the letters of --search match in either case").orLetter("i"),
         Flag.number("limit", "maximum number of rows; 0 for all"),
         Flag.isSet("long", "print size, version, revisions and lease").orLetter("l"),
         Flag.number("rev", "revision to read at; 0 for the latest one"),

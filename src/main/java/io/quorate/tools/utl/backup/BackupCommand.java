@@ -40,8 +40,9 @@ import picocli.CommandLine.Spec;
     name = "backup",
     subcommands = {BackupListCommand.class, BackupVerifyCommand.class, BackupRestoreCommand.class},
     description = {
-      "Backs up a cluster: first a base snapshot, then incrementally the changes since the last",
-      "backup. A member can be restored to any revision in between.",
+      "Backs up a cluster incrementally.",
+      "Saves a base snapshot first, and then the changes since the last backup.",
+      "A member can be restored to any revision in between.",
       ""
     })
 public final class BackupCommand implements Callable<Integer> {

@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Restores a revision or a point in time, or a snapshot file, into a data directory. The new",
-      "cluster starts above all revisions that were used before, so clients list their keys again.",
+      "Restores a revision or a point in time, or a snapshot file, into a data directory.",
+      "The new cluster starts above all earlier revisions, so clients list their keys again.",
       "Run it for each new member, with the flags that the member will start with.",
       "The first run prints the flags that give the other members the same state.",
       ""

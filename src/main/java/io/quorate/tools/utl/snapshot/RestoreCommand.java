@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "restore",
     description = {
-      "Restores a snapshot into the data directory of one member of a new cluster. Run it for each",
-      "member with the same file, and with the flags that the member will start with.",
+      "Restores a snapshot into the data directory of one member of a new cluster.",
+      "Run it for each member with the same file, and with the flags that it will start with.",
       ""
     })
 final class RestoreCommand implements Callable<Integer> {

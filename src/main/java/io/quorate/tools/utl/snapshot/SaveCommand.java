@@ -26,9 +26,9 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "save",
     description = {
-      "Saves a snapshot of one member, with all writes that it has applied. The member needs no",
-      "leader, except for a login with a password. Environment variables such as",
-      "ETCDCTL_ENDPOINTS can replace the flags.",
+      "Saves a snapshot of one member, with all writes that it has applied.",
+      "The member needs no leader, except for a login with a password.",
+      "Environment variables such as ETCDCTL_ENDPOINTS can replace the flags.",
       ""
     })
 final class SaveCommand implements Callable<Integer> {

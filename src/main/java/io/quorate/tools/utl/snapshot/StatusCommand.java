@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "status",
     description = {
-      "Shows hash, revision, number of keys, size and version of a snapshot. Reads the whole file,",
-      "and verifies all checksums."
+      "Shows hash, revision, number of keys, size and version of a snapshot.",
+      "Reads the whole file, and verifies all checksums."
     })
 final class StatusCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
