@@ -75,7 +75,7 @@ class ClientArtifactIT {
             return;
           }
           ClientBuilder builder = Client.at(args[0]);
-          call(args.length > 1 ? builder.trusting(Path.of(args[1])) : builder);
+          call(args.length > 1 ? builder.caCertificate(Path.of(args[1])) : builder);
           System.out.println("epoll " + ask("io.netty.channel.epoll.Epoll", "isAvailable"));
           System.out.println("unsafe "
               + ask("io.netty.util.internal.PlatformDependent", "hasUnsafe")
@@ -124,7 +124,7 @@ class ClientArtifactIT {
               System.out.println("blocked in " + call + List.of(new Error().getStackTrace()))));
           app.Program.main(args);
           System.out.println("now blocking");
-          try (Client client = Client.at(args[0]).trusting(Path.of(args[1])).open()) {
+          try (Client client = Client.at(args[0]).caCertificate(Path.of(args[1])).open()) {
             AtomicBoolean hasBlocked = new AtomicBoolean();
             while (!hasBlocked.get()) {
               // It runs on the I/O thread only if it is there before the response.
