@@ -95,7 +95,7 @@ class ExamplesIT {
       delimiter = '|',
       textBlock =
           """
-          Txn.when(held.guard()) | Txn.when() | a former holder | it had lost scheduler/shards/
+          Txn.when(held.guard()) | Txn.when() | a former holder | it had held scheduler/shards/
           if (!work( | await(job.ack()); if (!work( | jobs that never ran | comparison failed
           settings.get(PRICE).orElse(0L) | 1 | at a stale | put scheduler/settings/price = 2
           """)

@@ -203,21 +203,26 @@ public final class ApplicationReport {
         "late",
         "Writes that arrived late",
         late,
-        call -> {
-          String lost =
-              holds.stream()
-                  .filter(hold ->
-                      hold.instance().equals(call.instance())
-                          && hold.span().begin() <= call.at()
-                          && hold.span().end() > call.at()
-                          && hold.span().end() < call.span().end())
-                  .map(Hold::lock)
-                  .collect(Collectors.joining(", "));
-          return row(
-              call.span(),
-              call.instance(),
-              FactText.describe(call) + (lost.isEmpty() ? "" : "; meanwhile it had lost " + lost));
-        });
+        call -> row(call.span(), call.instance(), FactText.describe(call) + formerLocks(call)));
+  }
+
+  /**
+   * Names the locks that the instance had taken before it sent the call, and lacked when the call
+   * arrived, the most recent first. It may have lost them before it sent the call, without knowing.
+   */
+  private String formerLocks(Fact.Call call) {
+    Map<String, Long> ends =
+        holds.stream()
+            .filter(
+                hold -> hold.instance().equals(call.instance()) && hold.span().begin() <= call.at())
+            .collect(Collectors.toMap(Hold::lock, hold -> hold.span().end(), Math::max));
+    String former =
+        ends.entrySet().stream()
+            .filter(lock -> lock.getValue() < call.span().end())
+            .sorted(Map.Entry.<String, Long>comparingByValue().reversed())
+            .map(lock -> lock.getKey() + " until " + TIME.format(epoch.plusNanos(lock.getValue())))
+            .collect(Collectors.joining(", "));
+    return former.isEmpty() ? "" : "; it had held " + former;
   }
 
   private List<String> row(Fact fact) {
