@@ -167,7 +167,7 @@ func main() {
 	}
 	rand.New(rand.NewSource(1)).Read(noise)
 	if *isText {
-		// Three random bits in each byte shrink about 2.6 times, as pods in production do.
+		// Three random bits in each byte shrink about 2.5 times, as pods in production do.
 		for i := range noise {
 			noise[i] = '0' + noise[i]&7
 		}

@@ -51,6 +51,8 @@ final class LargeStore implements AutoCloseable {
           "restart",
           "delete");
 
+  static final int VALUE_BYTES_MAX = 1 << 20;
+
   private static final int LOADERS = 16;
   private static final int TXN_BYTES_MAX = 256 * 1024;
   private static final int TXN_PUTS_MAX = 128;
@@ -65,7 +67,7 @@ final class LargeStore implements AutoCloseable {
   /** A prime above every number of keys, so its multiples visit each key once. */
   private static final long SCATTERED = 2_654_435_761L;
 
-  /** Three random bits in each byte shrink about 2.6 times, as pods in production do. */
+  /** Three random bits in each byte shrink about 2.5 times, as pods in production do. */
   private static final int COMPRESSIBLE_MASK = 0b111;
 
   private static final ByteString FIRST = ByteString.copyFromUtf8(Loads.OBJECTS);
@@ -119,7 +121,9 @@ final class LargeStore implements AutoCloseable {
   }
 
   private PutRequest put(long number) {
-    byte[] value = new byte[valueBytes];
+    // With a single size, the results would depend on whether it shrinks to just below a page.
+    int spread = isCompressible ? Math.min(valueBytes / 2, VALUE_BYTES_MAX - valueBytes) : 0;
+    byte[] value = new byte[valueBytes + ThreadLocalRandom.current().nextInt(-spread, spread + 1)];
     ThreadLocalRandom.current().nextBytes(value);
     for (int i = 0; isCompressible && i < value.length; i++) {
       value[i] = (byte) ('0' + (value[i] & COMPRESSIBLE_MASK));

@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
     })
 final class LargeStoreScenario extends Scenario {
   private static final int KEYS_MAX = 1_000_000_000;
-  private static final int VALUE_BYTES_MAX = 1 << 20;
   private static final long QUOTA_BYTES = 1L << 40;
   private static final int RATE_MAX = 100_000;
   private static final int SECONDS_MAX = 600;
@@ -39,7 +38,7 @@ final class LargeStoreScenario extends Scenario {
 
   @Option(
       names = "--compressible",
-      description = "write values that compress like pods, instead of random bytes")
+      description = "write values that compress and vary in size like pods, not random bytes")
   private boolean isCompressible;
 
   @Option(
@@ -92,7 +91,7 @@ final class LargeStoreScenario extends Scenario {
   @Override
   void checkFlags() {
     check("--keys", keys, 1, KEYS_MAX);
-    check("--value-bytes", valueBytes, 1, VALUE_BYTES_MAX);
+    check("--value-bytes", valueBytes, 1, LargeStore.VALUE_BYTES_MAX);
     check("--rate", rate, 0, RATE_MAX);
     check("--updates", updates, 0, RATE_MAX);
     check("--compact-seconds", compactSeconds, 0, SECONDS_MAX);
