@@ -346,7 +346,7 @@ class ClientArtifactIT {
         .endsWith("POSSIBILITY OF SUCH DAMAGE.\n");
   }
 
-  /** The bill is written by hand. All libraries but protobuf-java say in the jar what they are. */
+  /** The bill is written by hand. All libraries but two say in the jar what they are. */
   @Test
   void billOfMaterialsListsWhatIsInTheJar() throws IOException {
     List<String> inside = new ArrayList<>();
@@ -360,12 +360,8 @@ class ClientArtifactIT {
                     library.get("groupId"), library.get("artifactId"), library.get("version")));
       }
     }
-    try (Stream<Path> jars = Files.list(DIST.resolve("lib"))) {
-      jars.map(jar -> jar.getFileName().toString())
-          .filter(name -> name.startsWith("protobuf-java-"))
-          .map(name -> name.replaceFirst("(.*)-(.*)\\.jar", "pkg:maven/com.google.protobuf/$1@$2"))
-          .forEach(inside::add);
-    }
+    inside.add(purlOf("com.google.protobuf", "protobuf-java"));
+    inside.add(purlOf("org.pcollections", "pcollections"));
     JsonNode bill =
         new ObjectMapper().readTree(JAR.resolveSibling("quorate-client-cyclonedx.json").toFile());
     assertThat(bill.get("components").findValuesAsString("purl"))
@@ -373,6 +369,18 @@ class ClientArtifactIT {
     assertThat(bill.get("components"))
         .allSatisfy(each ->
             assertThat(each.get("purl").asString()).endsWith(each.get("version").asString()));
+  }
+
+  /** The package URL of a library whose classes are in the jar, with the version of the build. */
+  private static String purlOf(String group, String artifact) throws IOException {
+    assertThat(entries()).anyMatch(entry -> entry.contains(group.replace('.', '/')));
+    try (Stream<Path> jars = Files.list(DIST.resolve("lib"))) {
+      return jars.map(jar -> jar.getFileName().toString())
+          .filter(name -> name.startsWith(artifact + "-"))
+          .map(name -> name.replaceFirst("(.*)-(.*)\\.jar", "pkg:maven/" + group + "/$1@$2"))
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
   @Test
