@@ -1,11 +1,11 @@
 # Three members for a laptop, without TLS or a password; see docs/operate/deployment.md#compose.
 #
-#   docker build -t quorate:0.7.0-SNAPSHOT .
+#   docker build -t quorate:0.7.0 .
 #   docker compose up --wait
 name: quorate
 
 x-member: &member
-  image: quorate:0.7.0-SNAPSHOT
+  image: quorate:0.7.0
   # No image is published.
   pull_policy: never
   restart: unless-stopped

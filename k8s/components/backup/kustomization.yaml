@@ -6,4 +6,4 @@ resources:
   - cron-job.yaml
 images:
   - name: quorate
-    newTag: 0.7.0-SNAPSHOT
+    newTag: 0.7.0
