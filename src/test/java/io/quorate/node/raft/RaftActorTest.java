@@ -271,7 +271,11 @@ class RaftActorTest {
     ConfChange remove = changeOf(ConfChange.Op.REMOVE);
     inbox.put(RaftInbox.Proposal.change(1, add));
     bootstrap(ALONE);
-    await().until(() -> world.status.commit() == 3);
+    // A membership change is handed out only once its commit index is durable.
+    long handedOut = 0;
+    while (handedOut < 3) {
+      handedOut = committed().getLast().index();
+    }
 
     raft.tell(new RaftCommand.Applied(2, List.of(), false));
     inbox.put(RaftInbox.Proposal.change(2, remove));
