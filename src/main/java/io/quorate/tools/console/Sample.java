@@ -32,14 +32,17 @@ record Sample(
       implements MemberSample {
     /** The quota; 0 if there is none. Before 3.6 the status does not have it. */
     long quotaBytes() {
-      double metric = scrape instanceof Read read ? read.metrics().value(Metrics.QUOTA) : 0;
-      return metric > 0 ? (long) metric : Math.max(0, status.getDbSizeQuota());
+      return metricOr(Metrics.QUOTA, Math.max(0, status.getDbSizeQuota()));
     }
 
     /** The size of the store's file. With compressed values, the status reports more. */
     long fileBytes() {
-      double metric = scrape instanceof Read read ? read.metrics().value(Metrics.FILE) : 0;
-      return metric > 0 ? (long) metric : status.getDbSize();
+      return metricOr(Metrics.FILE, status.getDbSize());
+    }
+
+    private long metricOr(String name, long otherwise) {
+      double metric = scrape instanceof Read read ? read.metrics().value(name) : 0;
+      return metric > 0 ? (long) metric : otherwise;
     }
 
     /** What the quota limits: the size in use for Quorate, and that of the file for etcd. */

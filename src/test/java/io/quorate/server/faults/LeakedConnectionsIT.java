@@ -3,7 +3,6 @@ package io.quorate.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.protobuf.ByteString;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.testkit.BulkData;
@@ -90,11 +89,7 @@ class LeakedConnectionsIT {
 
   /** Puts a value; again if there is no leader yet. */
   private static void put(EtcdClient client, int bytes) {
-    PutRequest request =
-        PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8("k"))
-            .setValue(BulkData.incompressible(bytes))
-            .build();
+    PutRequest request = BulkData.put("k", bytes);
     await().ignoreExceptions().until(() -> client.call(EtcdClient.PUT, request).hasHeader());
   }
 

@@ -42,10 +42,7 @@ class MixedHeapsIT {
   }
 
   private static CompletableFuture<String> refusalOfPut(EtcdClient client, int key, int bytes) {
-    PutRequest put =
-        GrpcCalls.putRequest("k" + key, "").toBuilder()
-            .setValue(BulkData.incompressible(bytes))
-            .build();
+    PutRequest put = BulkData.put("k" + key, bytes);
     return client
         .start(EtcdClient.PUT, put)
         .handle((response, failure) -> failure == null ? "" : failure.getMessage());

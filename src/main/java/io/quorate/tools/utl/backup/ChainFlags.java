@@ -97,7 +97,7 @@ final class ChainFlags {
         BackupPart.parse(name)
             .filter(parts::contains)
             .orElseThrow(() -> new BackupException("there is no backup with the name " + name));
-    if (clusterOr(last.cluster()) != last.cluster()) {
+    if (cluster().filter(id -> id != last.cluster()).isPresent()) {
       throw new BackupException(
           "%s is a backup of cluster %s, which --cluster-id does not name"
               .formatted(name, last.clusterText()));
@@ -111,7 +111,7 @@ final class ChainFlags {
     if (all.isEmpty()) {
       throw new BackupException("there is no backup");
     }
-    long chosen = clusterOr(lastOfEachCluster(parts).getLast().cluster());
+    long chosen = cluster().orElse(lastOfEachCluster(parts).getLast().cluster());
     List<Chain> chains = all.stream().filter(chain -> chain.base().cluster() == chosen).toList();
     if (chains.isEmpty()) {
       throw new BackupException(
@@ -120,10 +120,10 @@ final class ChainFlags {
     return chains;
   }
 
-  /** The cluster that {@code --cluster-id} names, or {@code otherwise} without that flag. */
-  private long clusterOr(long otherwise) throws BackupException {
+  /** The cluster that {@code --cluster-id} names. */
+  private Optional<Long> cluster() throws BackupException {
     try {
-      return clusterId.map(id -> Long.parseUnsignedLong(id, RADIX)).orElse(otherwise);
+      return clusterId.map(id -> Long.parseUnsignedLong(id, RADIX));
     } catch (NumberFormatException e) {
       throw new BackupException("--cluster-id is " + clusterId.get() + ", not hexadecimal", e);
     }
