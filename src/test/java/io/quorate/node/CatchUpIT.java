@@ -63,6 +63,14 @@ class CatchUpIT {
     return absent;
   }
 
+  /** Stops {@code member}, and returns it with the program under test. */
+  private ServerProcess upgraded(ServerProcess member) {
+    member.close();
+    ServerProcess next = member.withCommand(Servers.underTest());
+    all.add(next);
+    return next;
+  }
+
   /** Returns how many snapshots the member has needed. No write or compaction may fail. */
   private long catchUpUnderLoad(ServerProcess member) throws Exception {
     ServerProcess leader = GrpcCalls.leader(running);
@@ -120,11 +128,14 @@ class CatchUpIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void withASnapshotToOrFromTheLastRelease(boolean isSenderOld) throws Exception {
-    List<String> old = Servers.released();
-    ServerProcess member =
-        missing(SMALL_STORE, isSenderOld ? old : Servers.underTest())
-            .withCommand(isSenderOld ? Servers.underTest() : old);
-    all.add(member);
+    // A cluster that starts with this release has a format that the last one may refuse.
+    ServerProcess member = missing(SMALL_STORE, Servers.released());
+    if (isSenderOld) {
+      member = upgraded(member);
+    } else {
+      running.replaceAll(this::upgraded);
+      ServerProcess.startAll(running);
+    }
     GrpcCalls.changeLeader(running);
     assertThat(catchUpUnderLoad(member)).isOne();
   }
