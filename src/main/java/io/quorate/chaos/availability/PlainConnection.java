@@ -71,7 +71,7 @@ final class PlainConnection {
 
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
-      SslHandler handshake = tls.newHandler(ctx.alloc());
+      SslHandler handshake = tls.newHandler(ctx.alloc(), endpoint.getHost(), endpoint.getPort());
       handshake.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS_MAX);
       ctx.pipeline()
           .addBefore(ctx.name(), null, handshake)
