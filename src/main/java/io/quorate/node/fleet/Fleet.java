@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.BootstrapSetup;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -147,21 +148,26 @@ public final class Fleet {
     return terminate(running);
   }
 
-  /** Completes once the system has terminated, or after {@link #TERMINATION_LIMIT}. */
+  /** Terminates the system, by force if necessary, because the next one needs its port. */
   private static CompletableFuture<Void> terminate(ActorSystem<Void> system) {
     system.terminate();
+    return endsInTime(system)
+        .thenCompose(ended -> ended ? CompletableFuture.completedFuture(null) : abort(system));
+  }
+
+  private static CompletableFuture<Void> abort(ActorSystem<Void> system) {
+    LOG.atWarn().addKeyValue("limit", TERMINATION_LIMIT).log("the fleet has not stopped in time");
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    classic.stop(classic.systemGuardian());
+    return endsInTime(system).thenRun(() -> {});
+  }
+
+  private static CompletableFuture<Boolean> endsInTime(ActorSystem<Void> system) {
     return system
         .getWhenTerminated()
         .thenApply(done -> true)
         .toCompletableFuture()
-        .completeOnTimeout(false, TERMINATION_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-        .thenAccept(terminated -> {
-          if (!terminated) {
-            LOG.atWarn()
-                .addKeyValue("limit", TERMINATION_LIMIT)
-                .log("the fleet has not stopped in time");
-          }
-        });
+        .completeOnTimeout(false, TERMINATION_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private synchronized void scheduleCheck(Duration delay) {

@@ -28,8 +28,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLSession;
+import org.apache.pekko.actor.AbstractExtensionId;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Extension;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.SystemGuardian;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,6 +168,37 @@ class FleetTest {
         socket.close();
       }
     }
+  }
+
+  /** Its system never ends by itself, as when a stream of the transport does not complete. */
+  public static final class Stuck extends AbstractExtensionId<Stuck> implements Extension {
+    static final CompletableFuture<ExtendedActorSystem> SYSTEM = new CompletableFuture<>();
+
+    @Override
+    public Stuck createExtension(ExtendedActorSystem system) {
+      ActorRef silent = system.systemActorOf(Props.empty(), "silent");
+      system.systemGuardian().tell(SystemGuardian.RegisterTerminationHook$.MODULE$, silent);
+      SYSTEM.complete(system);
+      return this;
+    }
+  }
+
+  @Test
+  void stopsASystemThatDoesNotTerminateByItself() throws IOException {
+    group.add(1);
+    group.add(2);
+    Fleet fleet =
+        new Fleet(
+            group.factsOf(1),
+            new Fleet.ListenSettings(HERE, group.fleetPort(1), Optional.empty()),
+            QUICK,
+            ConfigFactory.parseMap(Map.of("pekko.extensions", List.of(Stuck.class.getName()))));
+    fleet.start();
+    await().until(() -> fleet.view().running());
+
+    fleet.stop().toCompletableFuture().join();
+
+    await().until(Stuck.SYSTEM.join().whenTerminated()::isCompleted);
   }
 
   @Test
