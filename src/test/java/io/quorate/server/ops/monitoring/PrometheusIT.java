@@ -29,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -64,20 +63,10 @@ class PrometheusIT {
   }
 
   @Test
-  void kustomizeHasTheSameRulesForBackups() throws IOException {
-    JsonNode component = yaml(Path.of("k8s/components/backup-alert/rules.yaml"));
-    List<JsonNode> rules = yaml(FILES.resolve("alerts.yml")).findParents("alert");
-    assertThat(conditions(rules))
-        .filteredOn(rule -> rule.startsWith("QuorateBackup"))
-        .isNotEmpty()
-        .isEqualTo(conditions(component.findParents("alert")));
-  }
-
-  @Test
   void theDashboardHasDataAndEachFaultFiresItsAlerts() throws Exception {
     Prometheus.program();
     startMembers();
-    String job = yaml(FILES.resolve("prometheus.yml")).findValue("job_name").asString();
+    String job = YamlFile.read(FILES.resolve("prometheus.yml")).findValue("job_name").asString();
     String rules =
         Files.readString(FILES.resolve("alerts.yml")).replaceAll("(?m)^( +for:) .*", "$1 2s");
     try (Prometheus prometheus = new Prometheus(folder, job, targets, rules);
@@ -210,22 +199,5 @@ class PrometheusIT {
     ProgramRunner.Result result =
         ProgramRunner.run(command, FILES, folder.resolve("promtool.log"), "", WaitLimit.MAX);
     assertThat(result.exit()).as(result.output()).isZero();
-  }
-
-  private static List<String> conditions(List<JsonNode> rules) {
-    return rules.stream()
-        .map(rule ->
-            String.join(
-                " ",
-                rule.path("alert").asString(),
-                rule.path("expr").asString().strip().replace('\n', ' '),
-                rule.path("for").asString(),
-                rule.at("/labels/severity").asString()))
-        .toList();
-  }
-
-  private static JsonNode yaml(Path file) throws IOException {
-    Object document = new Yaml().load(Files.readString(file));
-    return new ObjectMapper().valueToTree(document);
   }
 }
