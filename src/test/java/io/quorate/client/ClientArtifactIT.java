@@ -375,11 +375,12 @@ class ClientArtifactIT {
   private static String purlOf(String group, String artifact) throws IOException {
     assertThat(entries()).anyMatch(entry -> entry.contains(group.replace('.', '/')));
     try (Stream<Path> jars = Files.list(DIST.resolve("lib"))) {
-      return jars.map(jar -> jar.getFileName().toString())
-          .filter(name -> name.startsWith(artifact + "-"))
-          .map(name -> name.replaceFirst("(.*)-(.*)\\.jar", "pkg:maven/" + group + "/$1@$2"))
-          .findFirst()
-          .orElseThrow();
+      List<String> names =
+          jars.map(jar -> jar.getFileName().toString())
+              .filter(name -> name.startsWith(artifact + "-"))
+              .toList();
+      assertThat(names).hasSize(1);
+      return names.getFirst().replaceFirst("(.*)-(.*)\\.jar", "pkg:maven/" + group + "/$1@$2");
     }
   }
 
