@@ -188,9 +188,12 @@ final class SimOperator {
     all.addAll(core.membership().learners());
     all.removeIf(cluster::isReplica);
     List<ConfChange.Step> steps = new ArrayList<>();
+    // Between all members and the leader alone, the two majorities need not intersect.
+    boolean isWidest = cluster.swarm.workload == Workload.ELECTIONS && random.chance(400);
+    boolean grows = !core.membership().voters().containsAll(all);
     int voters = 0;
     for (long id : all) {
-      boolean votes = random.chance(600);
+      boolean votes = isWidest ? grows || id == core.id() : random.chance(600);
       voters += votes ? 1 : 0;
       boolean voted = core.membership().voters().contains(id);
       if (votes != voted) {
