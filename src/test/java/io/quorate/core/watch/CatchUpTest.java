@@ -91,7 +91,18 @@ class CatchUpTest {
   }
 
   @Test
+  void aSliceDoesNotServeAWatchOfOtherKeys() {
+    watch(1, "a", 1, false);
+    RecordingWatchSink out = watch(2, "b", 3, false);
+    resume(2, out, Long.MAX_VALUE);
+    assertThat(events(out)).hasSize(REVISIONS - 2);
+  }
+
+  @Test
   void aSliceWithoutPreviousPairsDoesNotServeAWatchThatWantsThem() {
+    // The slice has the events of both keys, and the previous pairs of "a".
+    hub.open(3, new RecordingWatchSink(), 0);
+    hub.create(3, WatchRequest.of(KeyRange.single(Bytes.utf8("b")), 1));
     watch(1, "a", 1, true);
     RecordingWatchSink out = watch(2, "b", 3, true);
     resume(2, out, Long.MAX_VALUE);
