@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("seeded")
 class SeededScriptsTest {
-  /** The time limit for one test. */
-  private static final int SECONDS_MAX = 300;
+  /** Ends a test that hangs. The longest test takes three minutes on two busy cores. */
+  private static final int SECONDS_MAX = 1200;
 
   private static final int LOG_LINES_MAX = 20;
 
