@@ -199,6 +199,8 @@ class LargeStoreIT {
         Scenario.sleep(Duration.ofSeconds(2));
         store.resumeUpdates();
         awaitBackupOf(revision + 1, backup);
+        // A backup is dated at its start, so only the next one is certain to cover that second.
+        awaitBackupOf(revision(source) + 1, backup);
       }
       backup.process.destroy();
       System.out.print(backup.text());
@@ -291,7 +293,8 @@ class LargeStoreIT {
       long begin = System.nanoTime();
       new Command(
               List.of(quorate(), "ctl", "--endpoints", leader.endpoint()),
-              List.of("revert", namespace.prefix(), "--prefix", "--yes"))
+              List.of("revert", namespace.prefix(), "--prefix", "--yes"),
+              "--command-timeout=" + WITHIN.toSeconds() + "s")
           .succeed();
       report("undo", begin);
       store.pauseUpdates();
