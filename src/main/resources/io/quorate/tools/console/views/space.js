@@ -90,7 +90,7 @@ function Usage({ usage, params }) {
     </dl>
     <${Card} title="Space by prefix" aside=${legend}>
       <${Treemap} items=${labelled(groups, params)} />
-      <${Note}>Sizes are those of keys and values. The database file is larger.<//>
+      <${Note}>Sizes are those of keys and values before compression.<//>
     <//>
     <div class="pair">
       <${Prefixes} groups=${groups} total=${total} />
