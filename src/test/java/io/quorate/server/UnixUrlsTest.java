@@ -13,12 +13,12 @@ import io.quorate.node.datadir.DataDir;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
+import io.quorate.proto.etcd.StatusResponse;
 import io.quorate.server.config.ServerConfig;
 import io.quorate.testkit.Folders;
 import io.quorate.testkit.Stages;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -29,21 +29,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** A cluster without any port: members and clients use the paths of Unix domain sockets. */
 @Tag("slow")
 class UnixUrlsTest {
-  /** Without a shorter first time-out, nobody leads earlier. */
-  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(2500);
-
   @TempDir Path dir;
 
   private String url(String name) {
     return "unix://" + dir.resolve(name);
   }
 
+  /** Only the third member campaigns early, after two of its long heartbeat intervals. */
   private EmbeddedMember member(int number) throws Exception {
     List<String> args =
         List.of(
             "--name=m" + number,
-            "--initial-election-tick-advance=false",
-            "--election-timeout=" + ELECTION_TIMEOUT.toMillis(),
+            number == 3 ? "--heartbeat-interval=2000" : "--initial-election-tick-advance=false",
+            "--election-timeout=50000",
             "--listen-client-urls=" + url("c" + number),
             "--advertise-client-urls=" + url("c" + number),
             "--listen-peer-urls=" + url("p" + number),
@@ -57,14 +55,14 @@ class UnixUrlsTest {
   void threeMembersServeClientsWithoutAnyPort() throws Exception {
     List<EmbeddedMember> members = new ArrayList<>();
     try {
-      long begin = System.nanoTime();
       for (int i = 1; i <= 3; i++) {
         members.add(member(i));
       }
       for (EmbeddedMember member : members) {
         Stages.get(member.ready());
       }
-      assertThat(Duration.ofNanos(System.nanoTime() - begin)).isGreaterThan(ELECTION_TIMEOUT);
+      StatusResponse third = StatusResponse.parseFrom(callThird("Maintenance/Status", new byte[0]));
+      assertThat(third.getLeader()).isEqualTo(third.getHeader().getMemberId());
       assertThat(memberList().getMembersList())
           .extracting(Member::getName)
           .containsExactlyInAnyOrder("m1", "m2", "m3");
@@ -83,17 +81,20 @@ class UnixUrlsTest {
   }
 
   private MemberListResponse memberList() throws Exception {
+    byte[] request = MemberListRequest.newBuilder().setLinearizable(true).build().toByteArray();
+    return MemberListResponse.parseFrom(callThird("Cluster/MemberList", request));
+  }
+
+  private byte[] callThird(String method, byte[] request) throws Exception {
     var loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(new DomainSocketAddress(dir.resolve("c2").toFile()))
+        NettyChannelBuilder.forAddress(new DomainSocketAddress(dir.resolve("c3").toFile()))
             .eventLoopGroup(loop)
             .channelType(EpollDomainSocketChannel.class)
             .usePlaintext()
             .build();
     try {
-      byte[] request = MemberListRequest.newBuilder().setLinearizable(true).build().toByteArray();
-      TestCall call = TestCall.unary(channel, "etcdserverpb.Cluster/MemberList", request);
-      return MemberListResponse.parseFrom(call.only());
+      return TestCall.unary(channel, "etcdserverpb." + method, request).only();
     } finally {
       channel.shutdownNow();
       loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
