@@ -93,9 +93,14 @@ class LongUptimeIT {
       }
       ProgramRunner.Result read = run(ctl, etcd, "", "get k --prefix");
       assertThat(read.exit()).isZero();
-      // The client would repeat the read on another connection.
-      assertThat(read.output().lines().filter(line -> line.contains("Produced ClientHello")))
-          .hasSize(1);
+      // The client would repeat the read on another connection. A cold JVM may dial twice before.
+      assertThat(
+              read.output()
+                  .lines()
+                  .filter(line -> line.matches(".*Produced (ClientHello|KeyUpdate).*"))
+                  .dropWhile(line -> line.contains("ClientHello")))
+          .isNotEmpty()
+          .noneMatch(line -> line.contains("ClientHello"));
     }
   }
 
