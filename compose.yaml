@@ -1,11 +1,11 @@
 # Three members for a laptop, without TLS or a password; see docs/operate/deployment.md#compose.
 #
-#   docker build -t quorate:0.7.0 .
+#   docker build -t quorate:0.8.0-SNAPSHOT .
 #   docker compose up --wait
 name: quorate
 
 x-member: &member
-  image: quorate:0.7.0
+  image: quorate:0.8.0-SNAPSHOT
   # No image is published.
   pull_policy: never
   restart: unless-stopped

@@ -6,7 +6,7 @@
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0-SNAPSHOT</version>
   <packaging>jar</packaging>
   <name>Quorate</name>
   <description>A drop-in etcd v3 store for the JVM</description>

@@ -9,7 +9,7 @@
   <version>1</version>
 
   <properties>
-    <quorate.version>0.7.0</quorate.version>
+    <quorate.version>0.8.0-SNAPSHOT</quorate.version>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

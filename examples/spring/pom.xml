@@ -16,7 +16,7 @@
   <version>1</version>
 
   <properties>
-    <quorate.version>0.7.0</quorate.version>
+    <quorate.version>0.8.0-SNAPSHOT</quorate.version>
     <java.version>25</java.version>
   </properties>
 

@@ -13,4 +13,4 @@ labels:
 # To set the registry: "kustomize edit set image quorate=<registry>/quorate:<tag>" in an overlay.
 images:
   - name: quorate
-    newTag: 0.7.0
+    newTag: 0.8.0-SNAPSHOT

@@ -6,4 +6,4 @@ resources:
   - cron-job.yaml
 images:
   - name: quorate
-    newTag: 0.7.0
+    newTag: 0.8.0-SNAPSHOT

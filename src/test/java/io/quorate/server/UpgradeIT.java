@@ -16,12 +16,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Replaces the program of three members one after the other, under the load of clients: two of them
- * from the last release to this version and back, and then all. With {@code
- * --compress-values=false}, the release can also take over again what this version has written.
+ * from the last release to this version and back, and then all. The cluster keeps its format, so
+ * the release can also take over again what this version has written.
  */
 @Tag("member")
 class UpgradeIT {
@@ -36,16 +36,17 @@ class UpgradeIT {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void rollingUpgradeAndDowngradeLoseNothing(boolean compresses) throws Exception {
-    List<String> upgraded = new ArrayList<>(Servers.underTest());
-    upgraded.addAll(compresses ? List.of() : List.of("--compress-values=false"));
+  @CsvSource({"true, 6", "false, 5"})
+  void rollingUpgradeAndDowngradeLoseNothing(boolean compresses, int format) throws Exception {
+    List<String> flags = new ArrayList<>(FLAGS);
+    flags.add("--compress-values=" + compresses);
+    List<String> upgraded = Servers.underTest();
     List<String> released = Servers.released();
     assertThat(output(List.of(released.get(0), "--version")))
         .contains("Quorate Version")
         .isNotEqualTo(Version.text());
     List<ServerProcess> servers =
-        new ArrayList<>(ServerProcess.cluster(MEMBERS, released, folder, FLAGS));
+        new ArrayList<>(ServerProcess.cluster(MEMBERS, released, folder, flags));
     try {
       ServerProcess.startAll(servers);
       try (ClusterLoad load = new ClusterLoad(servers, Servers.intProperty("compat.seed", 1))) {
@@ -57,17 +58,11 @@ class UpgradeIT {
         System.out.println("upgrade, downgrade and upgrade: " + load.finish());
       }
       addUser(servers);
-      if (compresses) {
-        Path identity = servers.get(0).dataDir().resolve("member/identity");
-        await().untilAsserted(() -> assertThat(identity).content().startsWith("format=6"));
-      }
+      Path identity = servers.get(0).dataDir().resolve("member/identity");
+      await().untilAsserted(() -> assertThat(identity).content().startsWith("format=" + format));
       putText(servers.get(0));
       servers.get(0).terminate();
-      if (compresses) {
-        assertThat(output(servers.get(0).withCommand(released).commandLine()))
-            .contains("Quorate 0.7.0 reads it");
-      }
-      servers.set(0, servers.get(0).withCommand(compresses ? upgraded : released));
+      servers.set(0, servers.get(0).withCommand(released));
       servers.get(0).start();
       for (ServerProcess server : servers) {
         try (Client client = Client.at(server.endpoint()).withoutMemberSync().open()) {

@@ -39,6 +39,12 @@ tls:
   clientSecret: ""
   peerSecret: ""
   userSecret: ""
+  # For certManager: an existing issuer of the certificates for clients, such as
+  # {kind: ClusterIssuer, name: company}. It must provide ca.crt.
+  issuerRef: {}
+  # Further hosts of the service. Its loadBalancerIP and externalIPs are added anyway.
+  extraDnsNames: []
+  extraIpAddresses: []
 
 auth:
   rbac:
@@ -49,6 +55,10 @@ auth:
     # Your own secret instead.
     existingSecret: ""
     existingSecretPasswordKey: password
+  # The users of applications. Each has a name, and permissions with a prefix and an access of read,
+  # write or readwrite. Its password is generated in the secret NAME-USER-password, unless it has an
+  # existingSecret and optionally an existingSecretPasswordKey, or noPassword for a certificate.
+  users: []
 
 # Kubernetes does not let an upgrade change these.
 persistence:
@@ -57,8 +67,8 @@ persistence:
   storageClass: ""
 
 # 0 for a quarter of persistence.size less 480 MiB; see docs/operate/sizing.md#disk.
-# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that. So it is
-# on any volume whose earlier quota the chart cannot look up, as under Argo CD.
+# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that.
+# Under Argo CD, the default is at least 4 GiB on any volume.
 quotaBackendBytes: 0
 autoCompactionMode: periodic
 autoCompactionRetention: 1h
@@ -94,6 +104,8 @@ backup:
   extraEnvVars: []
   extraVolumes: []
   extraVolumeMounts: []
+  podAnnotations: {}
+  priorityClassName: ""
   resources:
     requests:
       cpu: 100m
@@ -122,10 +134,13 @@ disasterRecovery:
 # Restores a new cluster, once. All pods mount the claim, and the first one writes a mark to it.
 startFromSnapshot:
   enabled: false
+  # If empty, one member is restored from the bucket of backup instead.
   existingClaim: ""
+  # The second to restore, such as "2026-12-24T02:00:00Z". The latest if empty.
+  time: ""
   # A snapshot of Quorate or etcd. If empty, the latest backup of disasterRecovery.
   snapshotFilename: ""
-  # For the restore, such as --time=2026-12-24T02:00:00Z.
+  # For the restore, such as the flag that a refusal names.
   extraFlags: []
 
 # The service for clients. It also takes clusterIP, externalIPs, externalTrafficPolicy,
@@ -160,7 +175,11 @@ metrics:
   enabled: false
   prometheusRule:
     enabled: false
-  # A ConfigMap for Grafana's sidecar.
+    # Alerts to omit, such as {QuorateMemberDown: true}.
+    disabled: {}
+    # Where you publish docs/operate/runbook.md, for the links in the alerts.
+    runbookUrl: ""
+  # A ConfigMap for Grafana's sidecar. The members then measure latencies.
   dashboard:
     enabled: false
   # For all three, so that Prometheus and Grafana select them.
