@@ -23,7 +23,9 @@ public enum ReleasedData {
   /** The code of 0.5.0, whose backups have a retention policy. */
   AT_861DB583,
   /** Release 0.6.0, the first with values in pieces. */
-  AT_77C7ABEF;
+  AT_77C7ABEF,
+  /** Release 0.7.0, the first with compressed values, and with leased keys in its undo files. */
+  AT_05F8D7BE;
 
   private Path file(String name) {
     return Path.of(

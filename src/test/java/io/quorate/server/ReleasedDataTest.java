@@ -137,12 +137,22 @@ class ReleasedDataTest {
   @ParameterizedTest
   @EnumSource(from = "AT_7B41ABA8")
   void readsTheUndoHistory(ReleasedData release) throws Exception {
+    assertThat(history(release, "small/3"))
+        .containsSubsequence("fourth", "third", "second", "frozen first");
+  }
+
+  @ParameterizedTest
+  @EnumSource(from = "AT_05F8D7BE")
+  void findsADeletedKeyWithALeaseInTheUndoHistory(ReleasedData release) throws Exception {
+    assertThat(history(release, "released")).containsSubsequence("(deleted)", "(not kept)");
+  }
+
+  private String history(ReleasedData release, String key) throws Exception {
     release.unzip("stopped.zip", dir);
     try (TestMember member =
         TestMember.start(dir, "--name=m1", "--data-dir=" + dir, "--undo-retention=876000h")) {
-      CtlRun run =
-          CtlRun.of("127.0.0.1:" + member.clients(), "history", "small/3", "--command-timeout=2m");
-      assertThat(run.out()).containsSubsequence("fourth", "third", "second", "frozen first");
+      String endpoint = "127.0.0.1:" + member.clients();
+      return CtlRun.of(endpoint, "history", key, "--command-timeout=2m").out();
     }
   }
 
@@ -156,9 +166,24 @@ class ReleasedDataTest {
         Client client = client(member)) {
       assertThat(Tampering.hasPieces(dir.resolve("member/store"))).isTrue();
       checkHash(client, said, number(said, "revision"));
-      assertThat(get(client.get("pieces")).orElseThrow().valueText().lines())
-          .isEqualTo(IntStream.rangeClosed(1, 16_000).mapToObj(Integer::toString).toList());
+      checkNumbers(client, "pieces", 16_000);
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(from = "AT_05F8D7BE")
+  void readsACompressedValue(ReleasedData release) throws Exception {
+    release.unzip("pieces.zip", dir);
+    assertThat(identity()).startsWith("format=6\n");
+    try (TestMember member = start();
+        Client client = client(member)) {
+      checkNumbers(client, "compressed", 200_000);
+    }
+  }
+
+  private static void checkNumbers(Client client, String key, int last) {
+    assertThat(get(client.get(key)).orElseThrow().valueText().lines())
+        .isEqualTo(IntStream.rangeClosed(1, last).mapToObj(Integer::toString).toList());
   }
 
   @Test
@@ -193,7 +218,8 @@ class ReleasedDataTest {
     "AT_7B41ABA8, 4",
     "AT_6BCEE727, 4",
     "AT_861DB583, 4",
-    "AT_77C7ABEF, 4"
+    "AT_77C7ABEF, 4",
+    "AT_05F8D7BE, 6"
   })
   void opensUsersAndTheWritesOfAUser(ReleasedData release, int format) throws Exception {
     release.unzip("users.zip", dir);
