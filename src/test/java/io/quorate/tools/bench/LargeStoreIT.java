@@ -211,7 +211,10 @@ class LargeStoreIT {
       source.kill();
       FileTrees.delete(source.dataDir());
 
-      new Command(utl, "restore", target, "--time", second, placement(restored)).succeed();
+      // The hash covers the revisions, so the restore must keep them.
+      new Command(
+              utl, "restore", target, "--time", second, "--bump-revision=0", placement(restored))
+          .succeed();
       restored.start(WITHIN);
       assertThat(revision(restored)).isEqualTo(revision);
       assertThat(compactedHash(restored, revision)).isEqualTo(expected);
