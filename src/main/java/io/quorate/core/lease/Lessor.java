@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,15 +63,6 @@ public final class Lessor {
   /** A lessor that is not primary and knows no lease. */
   public Lessor(LeaseLimits limits) {
     this.limits = limits;
-  }
-
-  /** A random lease id; it is positive. */
-  public static long randomId(LongSupplier random) {
-    long id;
-    do {
-      id = random.getAsLong() & Long.MAX_VALUE;
-    } while (id == 0);
-    return id;
   }
 
   /** Whether this lessor renews leases and lets them expire. */

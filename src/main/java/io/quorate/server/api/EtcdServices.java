@@ -36,7 +36,6 @@ import io.quorate.server.api.watch.WatchService;
 import io.quorate.server.login.PasswordHasher;
 import io.quorate.server.login.TokenProvider;
 import io.quorate.server.rpc.Rpc;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -177,7 +176,7 @@ public final class EtcdServices {
             node,
             authenticator,
             quota,
-            new SecureRandom()::nextLong,
+            new LeaseIds(node.memberId(), node.threads().clock().unixMillis()),
             new CallQueue(node.threads()),
             new CallQueue(node.threads())),
         HeapGuard.leases(

@@ -3,10 +3,10 @@ package io.quorate.server.api;
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.base.MigrationLease;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.lease.LeaseLimits;
-import io.quorate.core.lease.Lessor;
 import io.quorate.core.statemachine.AccessCheck;
 import io.quorate.core.statemachine.CommandResponse;
 import io.quorate.core.statemachine.QuotaCost;
@@ -20,6 +20,7 @@ import io.quorate.node.lease.LeasePort;
 import io.quorate.node.lease.LeaseTimeToLive;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.platform.heap.HeapUse;
+import io.quorate.platform.threads.Failures;
 import io.quorate.proto.etcd.Lease;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
@@ -45,7 +46,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -60,7 +60,7 @@ final class LeaseService implements Lease, Renewal {
    * What all calls of a member share.
    *
    * @param quota refuses a grant for which there is no room
-   * @param random generates 64 random bits, for the ids of leases that clients leave to the server
+   * @param ids those of the leases whose clients leave the choice to the server
    * @param keyChecks admits the checks of renewals, if their leases have many keys
    * @param keyLists admits the listing of keys and of leases, which no renewal waits for
    */
@@ -70,12 +70,15 @@ final class LeaseService implements Lease, Renewal {
       MemberFacts facts,
       Authenticator authenticator,
       QuotaGuard quota,
-      LongSupplier random,
+      LeaseIds ids,
       CallQueue keyChecks,
       CallQueue keyLists) {}
 
   /** The heap that a lease takes while it is listed: its id, and its part of the message. */
   private static final int LISTED_BYTES = 80;
+
+  /** How many chosen ids a grant tries. Together, their steps pass a billion ids. */
+  private static final int CHOSEN_IDS_MAX = 16;
 
   private final Shared shared;
   private final LeasePort port;
@@ -115,10 +118,29 @@ final class LeaseService implements Lease, Renewal {
     if (request.getTTL() > LeaseLimits.TTL_SECONDS_MAX) {
       throw EtcdError.LEASE_TTL_TOO_LARGE.exception();
     }
-    long id = request.getID() != 0 ? request.getID() : Lessor.randomId(shared.random());
+    return request.getID() != 0
+        ? grant(request.getID(), request.getTTL())
+        : grantChosen(request.getTTL(), 0);
+  }
+
+  /** A client, or another member, may have taken the next id. */
+  private CompletionStage<LeaseGrantResponse> grantChosen(long ttl, int taken) {
+    return grant(shared.ids().next(taken), ttl)
+        .exceptionallyCompose(failure ->
+            exists(failure) && taken + 1 < CHOSEN_IDS_MAX
+                ? grantChosen(ttl, taken + 1)
+                : CompletableFuture.failedStage(failure));
+  }
+
+  private static boolean exists(Throwable failure) {
+    return Failures.unwrap(failure) instanceof EtcdException refusal
+        && refusal.text().equals(EtcdError.LEASE_EXIST.text());
+  }
+
+  private CompletionStage<LeaseGrantResponse> grant(long id, long ttl) {
     checkReserved(id);
     AuthInfo client = authenticator.client(context);
-    StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, request.getTTL());
+    StateMachineCommand command = new StateMachineCommand.LeaseGrant(id, ttl);
     return heap.withRoomFor(1, () -> port.propose(client, command))
         .thenApply(CommandResponse.Granted.class::cast)
         .thenApply(granted ->

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -26,12 +24,6 @@ class LessorTest {
   @CsvSource({"10,100,2", "10,1000,15", "11,100,2", "3,10,1", "50,1000,75"})
   void shortestTtlIsThatOfEtcd(int ticks, long millis, long expected) {
     assertThat(LeaseLimits.of(ticks, millis).minTtlSeconds()).isEqualTo(expected);
-  }
-
-  @Test
-  void chosenIdsArePositive() {
-    Iterator<Long> lots = List.of(0L, Long.MIN_VALUE, -1L).iterator();
-    assertThat(Lessor.randomId(lots::next)).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test

@@ -57,6 +57,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -245,7 +246,7 @@ class LeaseServiceTest {
                 facts,
                 clients,
                 new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false, Runnable::run),
-                () -> -5,
+                new LeaseIds(0, 1),
                 new CallQueue(Runnable::run),
                 new CallQueue(Runnable::run)),
             HeapGuard.leases(
@@ -326,13 +327,13 @@ class LeaseServiceTest {
 
   @Test
   void grantsListsAndRevokes() throws Exception {
-    assertThat(grant(0, 1).getID()).as("random").isEqualTo(Long.MAX_VALUE - 4);
+    assertThat(grant(0, 1).getID()).as("chosen").isEqualTo(257);
     assertThat(grant(7, 60).getTTL()).isEqualTo(60);
     LeaseLeasesResponse all =
         LeaseLeasesResponse.parseFrom(call("LeaseLeases", LeaseLeasesRequest.getDefaultInstance()));
     assertThat(all.getLeasesList())
         .extracting(LeaseStatus::getID)
-        .containsExactly(Long.MAX_VALUE - 4, 7L);
+        .containsExactly(257L, 7L);
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(7).build();
     assertThat(LeaseRevokeResponse.parseFrom(call("LeaseRevoke", revoke)).getHeader().getRevision())
         .isEqualTo(3);
@@ -520,5 +521,14 @@ class LeaseServiceTest {
 
   private static byte[] renewal(long id) {
     return LeaseKeepAliveRequest.newBuilder().setID(id).build().toByteArray();
+  }
+
+  @Test
+  void chosenIdsRiseAndPassThoseThatExist() throws Exception {
+    long first = grant(0, 10).getID();
+    assertThat(grant(0, 10).getID()).isEqualTo(first + 1);
+    LongStream.rangeClosed(first + 2, first + 1_000).forEach(port.leases::add);
+
+    assertThat(grant(0, 10).getID()).isGreaterThan(first + 1_000);
   }
 }
