@@ -31,6 +31,7 @@ import io.quorate.server.admission.AdmissionControl;
 import io.quorate.server.api.EtcdServices;
 import io.quorate.server.api.HealthService;
 import io.quorate.server.api.RedirectInterceptor;
+import io.quorate.server.bootstrap.RunningMember.PlainPort;
 import io.quorate.server.config.AdmissionSettings;
 import io.quorate.server.config.HttpSettings;
 import io.quorate.server.config.ServerConfig;
@@ -64,6 +65,7 @@ final class ClientPorts {
   private final HeapBreaker breaker;
   private final List<GrpcServer> servers = new ArrayList<>();
   private final List<GrpcServer> httpServers = new ArrayList<>();
+  private final List<PlainPort> plainPorts = new ArrayList<>();
   private final RedirectInterceptor redirects;
   private final PendingChecks checks = new PendingChecks();
 
@@ -111,6 +113,17 @@ final class ClientPorts {
   /** The addresses that serve gRPC. */
   List<SocketAddress> addresses() {
     return servers.stream().map(GrpcServer::address).toList();
+  }
+
+  /** The ports that serve clients without TLS. */
+  List<PlainPort> plainPorts() {
+    return List.copyOf(plainPorts);
+  }
+
+  private void notePlain(HttpServer.Endpoint at, GrpcServer server, String traffic) {
+    if (at.isPlain()) {
+      plainPorts.add(new PlainPort(server.address(), traffic));
+    }
   }
 
   /** Closes all ports; running calls may continue for {@code grace}. */
@@ -164,9 +177,11 @@ final class ClientPorts {
     HttpRoutes routesOnGrpcPort = settings.listen().isEmpty() ? routes : HttpRoutes.NONE;
     for (HttpServer.Endpoint at : endpoints(config.urls().listenClient(), tls)) {
       servers.add(GrpcServer.bind(system, at, table, routesOnGrpcPort, limits, clients));
+      notePlain(at, servers.getLast(), settings.listen().isEmpty() ? "grpc+http" : "grpc");
     }
     for (HttpServer.Endpoint at : endpoints(settings.listen(), tls)) {
       httpServers.add(GrpcServer.bind(system, at, none, routes, limits, clients));
+      notePlain(at, httpServers.getLast(), "http");
     }
     List<GrpcServer> ofApi = allServers().toList();
     node.availability().onWithdrawal(isWithdrawn -> setWithdrawn(ofApi, isWithdrawn));

@@ -229,6 +229,11 @@ public final class MemberServer implements RunningMember {
   }
 
   @Override
+  public List<PlainPort> plainPorts() {
+    return ports.plainPorts();
+  }
+
+  @Override
   public CompletionStage<Void> leave() {
     return pod.isEmpty() ? RunningMember.super.leave() : pod.get().leave();
   }

@@ -280,19 +280,31 @@ public final class Serve {
     CompletableFuture<Object> end = new CompletableFuture<>();
     context.stop().thenAccept(end::complete);
     member.failed().thenAccept(end::complete);
-    member
-        .ready()
-        .thenRun(() ->
-            LOG.atInfo()
-                .addKeyValue(
-                    "client-addresses", member.clientAddresses().stream().map(Serve::text).toList())
-                .log("ready to serve client requests"));
+    member.ready().thenRun(() -> logReady(member));
     CompletableFuture.anyOf(member.ready().toCompletableFuture(), end).join();
     endStart();
     if (!end.isDone()) {
       serviceManager.ready();
     }
     return end.join();
+  }
+
+  /** Test harnesses wait for one of these lines of etcd. */
+  private static void logReady(RunningMember member) {
+    LOG.atInfo()
+        .addKeyValue(
+            "client-addresses", member.clientAddresses().stream().map(Serve::text).toList())
+        .log("ready to serve client requests");
+    LOG.atInfo()
+        .addKeyValue("service", "")
+        .addKeyValue("status", "SERVING")
+        .log("grpc service status changed");
+    for (RunningMember.PlainPort port : member.plainPorts()) {
+      LOG.atInfo()
+          .addKeyValue("traffic", port.traffic())
+          .addKeyValue("address", text(port.address()))
+          .log("serving client traffic insecurely; this is strongly discouraged!");
+    }
   }
 
   private ExitStatus stopped(Optional<RunningMember> member, Signal signal) {

@@ -69,6 +69,11 @@ final class FakeRunningMember implements RunningMember {
   }
 
   @Override
+  public List<PlainPort> plainPorts() {
+    return clientAddresses().stream().map(address -> new PlainPort(address, "grpc+http")).toList();
+  }
+
+  @Override
   public List<SocketAddress> clientAddresses() {
     return List.of(socket.getLocalSocketAddress());
   }

@@ -84,11 +84,19 @@ class ServeTest {
     CompletableFuture<ExitStatus> end = start(Map.of(), ANY_PORT, ADVERTISED);
     await().until(() -> errText().contains("starting a member"));
     await().until(() -> member.get() != null);
-    assertThat(errText()).doesNotContain("ready to serve");
+    assertThat(errText()).doesNotContain("ready to serve", "SERVING", "insecurely");
     member.get().ready.complete(null);
     await().until(() -> errText().contains("\"msg\":\"ready to serve client requests\""));
     int port = ((InetSocketAddress) member.get().clientAddresses().get(0)).getPort();
     assertThat(errText()).contains("\"client-addresses\":[\"127.0.0.1:" + port + "\"]");
+    await().until(() -> errText().contains("insecurely"));
+    assertThat(errText())
+        .contains(
+            "\"grpc service status changed\",\"service\":\"\",\"status\":\"SERVING\"",
+            "\"serving client traffic insecurely; this is strongly discouraged!\","
+                + "\"traffic\":\"grpc+http\",\"address\":\"127.0.0.1:"
+                + port
+                + "\"");
     stop.complete(Signal.TERM);
     assertThat(end.join().signal()).contains(Signal.TERM);
   }

@@ -8,6 +8,13 @@ import java.util.concurrent.CompletionStage;
 /** A started member. Thread-safe. */
 public interface RunningMember {
   /**
+   * A port that serves clients without TLS.
+   *
+   * @param traffic what it serves, in etcd's words: {@code grpc}, {@code http} or {@code grpc+http}
+   */
+  record PlainPort(SocketAddress address, String traffic) {}
+
+  /**
    * Completes once the cluster has a leader, the member's name and client URLs are committed, and
    * the member answers requests. Never completes without a quorum.
    */
@@ -18,6 +25,9 @@ public interface RunningMember {
 
   /** The addresses at which it serves clients, with the bound port in place of port 0. */
   List<SocketAddress> clientAddresses();
+
+  /** The ports that serve clients without TLS. */
+  List<PlainPort> plainPorts();
 
   /**
    * Leaves the cluster if the member will not come back: a pod leaves if a StatefulSet is scaled
