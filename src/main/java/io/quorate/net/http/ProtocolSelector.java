@@ -28,6 +28,13 @@ final class ProtocolSelector extends ByteToMessageDecoder {
   private static final int SETTINGS_OFFSET = FRAME_OFFSET + Http2CodecUtil.FRAME_HEADER_LENGTH;
   private static final int SETTINGS_BYTES_MAX = 16 * Http2CodecUtil.SETTING_ENTRY_LENGTH;
 
+  /**
+   * The codec closes a connection with more unanswered requests of HTTP/1. It decodes a whole read
+   * before {@link Http1ServerHandler} can pause it, so this is twice as many as a read of 128 KiB
+   * holds.
+   */
+  private static final int DECODED_REQUESTS_MAX = 16_384;
+
   private final ConnectionContext context;
 
   ProtocolSelector(ConnectionContext context) {
@@ -92,7 +99,7 @@ final class ProtocolSelector extends ByteToMessageDecoder {
             .setTrailersFactory(counting(DefaultHttpHeadersFactory.trailersFactory()));
     pipeline
         .addLast(
-            new HttpServerCodec(limits),
+            new HttpServerCodec(limits, DECODED_REQUESTS_MAX),
             new HttpServerKeepAliveHandler(),
             new HttpServerExpectContinueHandler(),
             new Http1ServerHandler(context))

@@ -15,13 +15,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import org.apache.pekko.actor.ActorSystem;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Connections on which nothing happens any more. */
+/** Connections on which nothing happens any more, or seems to. */
 class SilentClientTest {
   private static final Duration BRIEF = Duration.ofMillis(10);
+  private static final HttpHandler EMPTY =
+      (head, exchange) -> {
+        exchange.respond(HeaderFields.response(200, Map.of()), null, null);
+        return RequestReader.IGNORE;
+      };
 
   @AutoClose("terminate")
   private final ActorSystem system = ActorSystem.create("silent", TestServer.config());
@@ -66,16 +72,34 @@ class SilentClientTest {
     }
   }
 
+  @Test
+  void answersAPipelineThatFillsSeveralReads() throws Exception {
+    int count = 20_000;
+    HttpServer server =
+        bind(
+            EMPTY,
+            WaitLimit.MAX,
+            new ConnectionPolicy.Pings(Duration.ZERO, Duration.ZERO, WaitLimit.MAX));
+    String request = "GET / HTTP/1.1\r\nHost:\r\n";
+    byte[] requests =
+        ((request + "\r\n").repeat(count - 1) + request + "Connection: close\r\n\r\n")
+            .getBytes(StandardCharsets.US_ASCII);
+
+    try (Socket client = send(server, "")) {
+      FutureTask<byte[]> responses = new FutureTask<>(client.getInputStream()::readAllBytes);
+      Thread.ofVirtual().start(responses);
+      client.getOutputStream().write(requests);
+      String text = new String(responses.get(), StandardCharsets.US_ASCII);
+      assertThat(text.lines().filter(line -> line.startsWith("HTTP/1.1 200")).count())
+          .isEqualTo(count);
+    }
+  }
+
   /** Pekko's own scheduler refuses a delay of more than 248 days. */
   @Test
   void servesWithYearsBetweenPings() throws Exception {
     Duration years = Duration.ofDays(3_650);
-    HttpHandler empty =
-        (head, exchange) -> {
-          exchange.respond(HeaderFields.response(200, Map.of()), null, null);
-          return RequestReader.IGNORE;
-        };
-    HttpServer server = bind(empty, WaitLimit.MAX, new ConnectionPolicy.Pings(years, years, years));
+    HttpServer server = bind(EMPTY, WaitLimit.MAX, new ConnectionPolicy.Pings(years, years, years));
     try (Socket client = send(server, "GET / HTTP/1.1\r\nHost: h\r\n\r\n")) {
       assertThat(client.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     }
