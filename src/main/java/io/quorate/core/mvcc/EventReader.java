@@ -17,6 +17,9 @@ public final class EventReader {
   /** The row of another key is verified but not copied, and counts with this part of its size. */
   private static final int PASSED_DIVISOR = 16;
 
+  /** What a stream does not take of a slice at once is matched again, so a slice is short. */
+  private static final int SLICE_REVISIONS_MAX = 4_000;
+
   private EventReader() {}
 
   /** The keys whose events are read, and those of them whose previous pairs are. */
@@ -42,8 +45,8 @@ public final class EventReader {
   /**
    * Reads the events of the revisions {@code from} to {@code to}, both inclusive; {@code from} must
    * not be below {@code compacted}, from which the view has all rows. Ends early, after a whole
-   * revision, once it has {@code bytesMax} bytes, and before a revision of more than {@code
-   * revisionBytesMax}.
+   * revision, once it has {@code bytesMax} bytes or {@value #SLICE_REVISIONS_MAX} revisions with
+   * events, and before a revision of more than {@code revisionBytesMax}.
    */
   public static Slice read(
       StoreView view,
@@ -148,6 +151,7 @@ public final class EventReader {
     private final List<Event> events = new ArrayList<>();
     private long next;
     private long bytes;
+    private int revisions;
     // The revision at hand, and the events and bytes before it.
     private long main;
     private int eventsBefore;
@@ -183,7 +187,8 @@ public final class EventReader {
         return false;
       }
       if (row.main() != main) {
-        if (bytes >= bytesMax && bytes > 0) {
+        revisions += events.size() > eventsBefore ? 1 : 0;
+        if ((bytes >= bytesMax && bytes > 0) || revisions == SLICE_REVISIONS_MAX) {
           next = row.main();
           return false;
         }

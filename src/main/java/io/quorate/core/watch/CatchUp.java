@@ -38,6 +38,15 @@ final class CatchUp {
         wanted.size() > READ_RANGES_MAX ? List.of(HistoryRead.Events.ALL_KEYS) : wanted);
   }
 
+  /** The largest response that a stream accepts for a watch that waits for {@code position}. */
+  long responseBytesAt(long position) {
+    return states.unsyncedAt(position).stream()
+        .limit(watchersMax)
+        .mapToLong(watcher -> watcher.stream.sink.responseBytes())
+        .max()
+        .orElse(0);
+  }
+
   /** The read for the watches that wait for {@code position}, a revision too large for memory. */
   HistoryRead.Locate locate(long position) {
     Set<KeyRange> ranges = new LinkedHashSet<>();
@@ -61,7 +70,7 @@ final class CatchUp {
     for (Watcher watcher : states.unsyncedAt(position)) {
       EventSpan span = spans.get(watcher.range);
       if (span != null) {
-        sender.send(watcher, span);
+        sender.send(watcher, span, revision);
       }
       if (read.ranges().contains(watcher.range)) {
         moveOn(watcher, position + 1, revision);
@@ -78,6 +87,7 @@ final class CatchUp {
    * Delivers {@code changes} to the unsynced watches whose next revision is from {@code from},
    * inclusive, to {@code end}, exclusive.
    *
+   * @param readRevision the newest revision when the changes were read
    * @param revision the newest revision
    * @param complete tells whether the events have all that a watch needs; others are left alone
    * @return whether there was such a watch
@@ -86,6 +96,7 @@ final class CatchUp {
       long from,
       List<RevisionEvents> changes,
       long end,
+      long readRevision,
       long revision,
       Predicate<Watcher> complete) {
     List<Watcher> served = new ArrayList<>();
@@ -111,7 +122,7 @@ final class CatchUp {
     serveEachRevision(keepingUp, changes);
     for (RangeWatchers group : behind.match(changes)) {
       for (EquivalentWatchers equivalents : group.equivalents()) {
-        serve(equivalents, group.matched(equivalents.flags), end);
+        serve(equivalents, group.matched(equivalents.flags), end, readRevision);
       }
     }
     for (Watcher watcher : served) {
@@ -137,7 +148,8 @@ final class CatchUp {
     }
   }
 
-  private void serve(EquivalentWatchers equivalents, List<Event> matched, long end) {
+  private void serve(
+      EquivalentWatchers equivalents, List<Event> matched, long end, long readRevision) {
     List<Watcher> members = List.copyOf(equivalents.watchers());
     int from = 0;
     while (from < members.size()) {
@@ -151,7 +163,12 @@ final class CatchUp {
         skip++;
       }
       if (skip < matched.size()) {
-        serve(equivalents, members.subList(from, to), matched.subList(skip, matched.size()), end);
+        serve(
+            equivalents,
+            members.subList(from, to),
+            matched.subList(skip, matched.size()),
+            end,
+            equivalents.stream.name(readRevision));
       }
       from = to;
     }
@@ -163,7 +180,11 @@ final class CatchUp {
    * response and one revision.
    */
   private void serve(
-      EquivalentWatchers equivalents, List<Watcher> members, List<Event> matched, long end) {
+      EquivalentWatchers equivalents,
+      List<Watcher> members,
+      List<Event> matched,
+      long end,
+      long header) {
     long[] ids = new long[members.size()];
     for (int i = 0; i < ids.length; i++) {
       ids[i] = members.get(i).id;
@@ -173,7 +194,7 @@ final class CatchUp {
     while (from < matched.size()) {
       int to = EventSender.wholeRevisions(matched, from, equivalents.stream.sink.responseBytes());
       long covered = to < matched.size() ? matched.get(to).revision() - 1 : end - 1;
-      int sent = sender.send(equivalents, ids, matched.subList(from, to), covered);
+      int sent = sender.send(equivalents, ids, matched.subList(from, to), header);
       for (Watcher watcher : members.subList(0, sent)) {
         watcher.eventsAt = sender.deliveries();
       }

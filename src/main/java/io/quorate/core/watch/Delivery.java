@@ -24,7 +24,8 @@ public sealed interface Delivery {
    * @param watchIds at least one id; shared, so never written to
    * @param count how many of the ids, from the first one on, get the events
    * @param events at least one event, in order of revision; always whole revisions
-   * @param revision the last revision that this delivery covers, not below the last event's
+   * @param revision as in etcd, that of the events for a watch that keeps up, and otherwise that of
+   *     the store when they were read. So more events up to that revision may follow
    * @param prevKv whether to send the previous key-value pairs
    * @param fragment whether to split a response that is above the request limit
    */
@@ -43,8 +44,11 @@ public sealed interface Delivery {
    * The events of one watch in a revision that is too large for memory. The stream reads them from
    * the store, part by part, and is full until it has sent them. If it cannot, it tells {@link
    * WatchHub#onUndelivered} before it is writable again.
+   *
+   * @param revision see {@link Events#revision}
    */
-  record Stored(long watchId, KeyRange range, WatchRequest.Options options, EventSpan span)
+  record Stored(
+      long watchId, KeyRange range, WatchRequest.Options options, EventSpan span, long revision)
       implements Delivery {
     /** The position of the first event. */
     public Revision first() {

@@ -9,6 +9,9 @@ import java.util.List;
 final class EventSender {
   private static final int RESPONSE_OVERHEAD_BYTES = 64;
 
+  /** As in etcd. */
+  private static final int RESPONSE_REVISIONS_MAX = 1_000;
+
   private long deliveries;
   private long events;
 
@@ -59,7 +62,7 @@ final class EventSender {
    * sent. A watch may become a victim only after the stream has reported that: otherwise nobody
    * calls {@link WatchHub#onWritable}.
    */
-  int send(EquivalentWatchers watchers, long[] ids, List<Event> matched, long covered) {
+  int send(EquivalentWatchers watchers, long[] ids, List<Event> matched, long revision) {
     WatchSink sink = watchers.stream.sink;
     long each = RevisionEvents.sizeBytes(matched) + RESPONSE_OVERHEAD_BYTES;
     int sent = 0;
@@ -71,7 +74,7 @@ final class EventSender {
               sent == 0 ? ids : Arrays.copyOfRange(ids, sent, sent + count),
               count,
               matched,
-              covered,
+              revision,
               Watcher.wantsPrevious(watchers.flags),
               Watcher.mayFragment(watchers.flags)));
       deliveries++;
@@ -84,10 +87,14 @@ final class EventSender {
     return sent;
   }
 
-  /** Lets the stream of {@code watcher} send the events in {@code span} from the store. */
-  void send(Watcher watcher, EventSpan span) {
+  /**
+   * Lets the stream of {@code watcher} send the events in {@code span} from the store, which is at
+   * {@code revision}.
+   */
+  void send(Watcher watcher, EventSpan span, long revision) {
+    long header = watcher.keepsUp ? span.revision() : watcher.stream.name(revision);
     Delivery.Stored delivery =
-        new Delivery.Stored(watcher.id, watcher.range, watcher.options(), span);
+        new Delivery.Stored(watcher.id, watcher.range, watcher.options(), span, header);
     watcher.stored = delivery;
     watcher.eventsAt = ++deliveries;
     events += span.lastSub() - span.firstSub() + 1L;
@@ -95,19 +102,22 @@ final class EventSender {
   }
 
   /**
-   * The end index of the whole revisions from {@code from} on that take about {@code bytes}; at
-   * least one.
+   * The end index of the whole revisions from {@code from} on that fit into a response of {@code
+   * bytes}; at least one.
    */
   static int wholeRevisions(List<Event> matched, int from, long bytes) {
     int end = from;
     long used = 0;
-    while (end < matched.size() && (end == from || used < bytes)) {
+    for (int count = 0; count < RESPONSE_REVISIONS_MAX && end < matched.size(); count++) {
       int start = end;
       long revision = matched.get(start).revision();
       do {
         end++;
       } while (end < matched.size() && matched.get(end).revision() == revision);
       used += RevisionEvents.sizeBytes(matched.subList(start, end));
+      if (used > bytes && count > 0) {
+        return start;
+      }
     }
     return end;
   }

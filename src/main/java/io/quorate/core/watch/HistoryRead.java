@@ -32,7 +32,7 @@ public sealed interface HistoryRead {
    * A request for a slice of events.
    *
    * @param fromRevision the first revision, inclusive
-   * @param toRevision the end, exclusive; above {@code fromRevision}
+   * @param toRevision the end, exclusive: the revision after the newest one
    * @param bytesMax how much to read, in bytes of the heap; a single revision may exceed it
    * @param revisionBytesMax the size above which a revision is not read
    * @param keysOf the ranges whose events are needed
@@ -47,6 +47,11 @@ public sealed interface HistoryRead {
       Set<KeyRange> previousOf)
       implements HistoryRead {
     static final KeyRange ALL_KEYS = new KeyRange(Bytes.EMPTY, null);
+
+    /** The newest revision when this was requested. */
+    long revision() {
+      return toRevision - 1;
+    }
 
     /** Whether the events of this read have all that {@code watcher} needs. */
     boolean serves(Watcher watcher) {

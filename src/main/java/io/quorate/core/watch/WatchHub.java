@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>As in etcd, a watch that keeps up gets one response for each revision, and such responses of a
  * stream are in the order of their revisions. Some clients read only the first event of a response.
+ * A watch that is behind gets many revisions in a response, whose header names the revision of the
+ * store. Some clients end their replay at the event of that revision.
  *
  * <p>A watch is synced (it has seen everything up to {@link #revision}), future (its start revision
  * is yet to come), unsynced (it has seen everything below its next revision, and catches up in
@@ -365,10 +367,15 @@ public final class WatchHub {
     if (position == null) {
       return served;
     }
-    List<RevisionEvents> changes = recent.read(position, limits.historyBytesMax());
+    List<RevisionEvents> changes = recent.read(position, sliceBytesAt(position));
     long end = changes.isEmpty() ? revision + 1 : changes.get(changes.size() - 1).revision() + 1;
     catchUp.serve(
-        position, changes.stream().map(this::afterCompaction).toList(), end, revision, any -> true);
+        position,
+        changes.stream().map(this::afterCompaction).toList(),
+        end,
+        revision,
+        revision,
+        any -> true);
     return served
         || states.mayReleaseVictims()
         || states.unsynced().ceilingKey(recent.from()) != null;
@@ -377,7 +384,14 @@ public final class WatchHub {
   private boolean serveKept() {
     boolean served = false;
     for (KeptSlices.Slice slice : kept.all()) {
-      served |= catchUp.serve(slice.from(), slice.changes(), slice.end(), revision, slice::serves);
+      served |=
+          catchUp.serve(
+              slice.from(),
+              slice.changes(),
+              slice.end(),
+              slice.read().revision(),
+              revision,
+              slice::serves);
     }
     kept.trim();
     recent.lend(kept.bytes());
@@ -411,11 +425,15 @@ public final class WatchHub {
     return begin(
         new HistoryRead.Events(
             position,
-            recent.from(),
-            limits.historyBytesMax(),
+            revision + 1,
+            sliceBytesAt(position),
             limits.revisionBytesMax(),
             CatchUp.rangesToRead(states.keysWanted()),
             CatchUp.rangesToRead(states.previousWanted())));
+  }
+
+  private int sliceBytesAt(long position) {
+    return limits.sliceBytes(catchUp.responseBytesAt(position));
   }
 
   private HistoryRead begin(HistoryRead read) {
@@ -459,10 +477,10 @@ public final class WatchHub {
       }
       case HistorySlice.Events events -> {
         long end = events.nextRevision();
-        Check.that(end > from && end <= recent.from(), "%s ended at %d", read, end);
-        sweepRevision = end;
         HistoryRead.Events request = (HistoryRead.Events) read;
-        catchUp.serve(from, events.changes(), end, revision, request::serves);
+        Check.that(end > from && end <= request.toRevision(), "%s ended at %d", read, end);
+        sweepRevision = end;
+        catchUp.serve(from, events.changes(), end, request.revision(), revision, request::serves);
         if (from > compactRevision) {
           kept.add(request, events);
           recent.lend(kept.bytes());
@@ -505,7 +523,7 @@ public final class WatchHub {
     watcher.progressAt = sender.deliveries();
     stream.watchers.put(id, watcher);
 
-    stream.sink.send(new Delivery.Created(id, revision));
+    stream.sink.send(new Delivery.Created(id, stream.name(revision)));
     long start = request.startRevision();
     if (start > 0 && start < compactRevision) {
       stream.sink.send(new Delivery.Compacted(id, compactRevision));

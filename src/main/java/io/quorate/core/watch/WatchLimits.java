@@ -8,7 +8,8 @@ import io.quorate.core.mvcc.WriteLimits;
  *
  * @param recentBytesMax how many bytes of events to keep in memory for watches that catch up: the
  *     recent events, and the parts of history that full streams have not taken yet
- * @param historyBytesMax how many bytes one read of history returns
+ * @param historyBytesMax how many bytes one read of history returns, unless a stream accepts a
+ *     larger response
  * @param revisionBytesMax the size above which a revision is sent from the store, in parts
  * @param catchUpWatchersMax how many watches one slice of history is delivered to
  * @param progressIntervalNanos how long a watch is idle until it gets a progress notification; each
@@ -36,6 +37,11 @@ public record WatchLimits(
   /** How much of {@link #recentBytesMax} the slices of history may take. */
   long keptBytesMax() {
     return recentBytesMax / 4L * 3;
+  }
+
+  /** How many bytes to read for a stream that accepts a response of {@code responseBytes}. */
+  int sliceBytes(long responseBytes) {
+    return (int) Math.max(historyBytesMax, Math.min(keptBytesMax(), responseBytes));
   }
 
   /** These limits with another interval; a shorter one than 100 ms becomes 100 ms, as in etcd. */

@@ -22,11 +22,22 @@ final class WatchStream {
   // The number of future and unsynced watches and victims; while it is above 0 no progress is sent.
   int unready;
   long progressDueNanos;
+  // The newest revision that the creation of a watch, or a response of a replay, has named.
+  long namedRevision;
 
   WatchStream(long id, WatchSink sink, long progressIntervalNanos) {
     this.id = id;
     this.sink = sink;
     this.progressIntervalNanos = progressIntervalNanos;
+  }
+
+  /**
+   * The revision for the header of events that were read when the store was at {@code revision}. An
+   * earlier read may serve a later watch, whose client knows of a newer revision.
+   */
+  long name(long revision) {
+    namedRevision = Math.max(namedRevision, revision);
+    return namedRevision;
   }
 
   long takeId() {

@@ -199,9 +199,9 @@ public final class HeapAccount implements MetricsSource {
         + used.of(HeapUse.PROPOSALS);
   }
 
-  /** Whether half of the room for calls would be free after {@code added} more bytes. */
-  boolean canSpare(long added) {
-    return used.of(Kind.TRANSIENT) + added <= (roomForCalls() - reserveBytes) / 2;
+  /** What may be added while half of the room for calls stays free; negative if it is not free. */
+  long spareBytes() {
+    return (roomForCalls() - reserveBytes) / 2 - used.of(Kind.TRANSIENT);
   }
 
   /** The largest message that {@link #admits} on an idle member, which has a few connections. */

@@ -71,7 +71,12 @@ public final class HeapClaim implements AutoCloseable {
 
   /** Like {@link #tryAdd}, for a use that is optional, and must leave room for the others. */
   public boolean tryAddSpare(long more) {
-    return holder.account.canSpare(more) && tryAdd(more);
+    return more <= spareBytes() && tryAdd(more);
+  }
+
+  /** What optional uses may add at the moment; negative if the others need more. */
+  public long spareBytes() {
+    return holder.account.spareBytes();
   }
 
   /** Counts that the owner gives up for lack of room. */

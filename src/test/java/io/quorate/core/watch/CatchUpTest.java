@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.Event;
 import io.quorate.core.mvcc.KeyRange;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,57 @@ class CatchUpTest {
     assertThat(events(second)).hasSize(100);
     assertThat(hub.stats()).isEqualTo(new WatchStats(2, 2, 0, REVISIONS + 100));
     assertThat(history.revisionsRead).isEqualTo(REVISIONS + 100);
+  }
+
+  private static List<Long> headers(RecordingWatchSink out) {
+    return out.deliveries.stream()
+        .filter(Delivery.Events.class::isInstance)
+        .map(delivery -> ((Delivery.Events) delivery).revision())
+        .toList();
+  }
+
+  @Test
+  void eachResponseOfAReplayNamesTheRevisionOfTheStore() {
+    RecordingWatchSink out = watch(1, "a", 1, false);
+    resume(1, out, Long.MAX_VALUE);
+
+    assertThat(headers(out)).hasSize(REVISIONS).containsOnly((long) REVISIONS);
+  }
+
+  @Test
+  void aKeptSliceNamesNoRevisionBeforeTheCreationOfTheWatch() {
+    watch(1, "a", 1, false);
+    hub.onApplied(List.of(history.change("a")));
+    int read = history.revisionsRead;
+
+    assertThat(headers(watch(2, "a", 3, false))).containsExactly(REVISIONS + 1L);
+    assertThat(history.revisionsRead).isEqualTo(read);
+  }
+
+  /** The sizes of the responses to a watch from revision 1, with the limits of a server. */
+  private List<Integer> replay(int stored, int recent, String key) {
+    FakeHistory store = new FakeHistory();
+    IntStream.range(0, stored).forEach(_ -> store.change(key));
+    hub = new WatchHub(WatchLimits.DEFAULT, stored, 0, _ -> 0);
+    IntStream.range(0, recent).forEach(_ -> hub.onApplied(List.of(store.change(key))));
+    RecordingWatchSink out = new RecordingWatchSink();
+    hub.open(1, out, 0);
+    hub.create(1, WatchRequest.of(KeyRange.single(Bytes.utf8(key)), 1));
+    store.settle(hub);
+    return out.deliveries.stream()
+        .skip(1)
+        .map(each -> ((Delivery.Events) each).events().size())
+        .toList();
+  }
+
+  @Test
+  void aResponseHasAThousandRevisions() {
+    assertThat(replay(2_500, 0, "a")).containsExactly(1_000, 1_000, 500);
+  }
+
+  @Test
+  void oneResponseHasTheStoredAndTheRecentEventsOfAShortReplay() {
+    assertThat(replay(990, 10, "k".repeat(2_000))).containsExactly(1_000);
   }
 
   @Test

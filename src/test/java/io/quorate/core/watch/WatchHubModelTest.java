@@ -34,6 +34,7 @@ class WatchHubModelTest {
     long checked;
     long lastEvent;
     long covered;
+    long header;
     boolean ended;
     boolean compacted;
 
@@ -152,6 +153,7 @@ class WatchHubModelTest {
       hub.create(stream, request);
       Delivery.Created created = (Delivery.Created) outs.get(stream).deliveries.get(before);
       Model model = new Model(created.watchId(), request, first);
+      model.header = created.revision();
       if (start > 0 && start <= hub.revision()) {
         replayed++;
       }
@@ -237,7 +239,10 @@ class WatchHubModelTest {
         model.got.add(event);
         model.lastEvent = event.revision();
       }
-      model.covered = batch.revision();
+      assertThat(batch.revision())
+          .isBetween(Math.max(model.header, model.lastEvent), hub.revision());
+      model.header = batch.revision();
+      model.covered = model.lastEvent;
       assertReceivedUpTo(model, model.covered);
     }
 

@@ -248,7 +248,7 @@ class WatchHubTest {
     history.settle(hub);
     assertThat(out.take())
         .startsWith(
-            "created 0 @10", "compacted 0 at 5", "created 1 @10", "events 1 @7 +a@5 +a@6 +a@7");
+            "created 0 @10", "compacted 0 at 5", "created 1 @10", "events 1 @10 +a@5 +a@6 +a@7");
     hub.cancel(1, 0);
     assertThat(out.take()).contains("canceled 0 @10");
   }

@@ -161,6 +161,7 @@ class LargeRevisionTest {
     assertThat(events(fragments)).extracting(Event::getPrevKv).isEqualTo(pairs);
     assertThat(fragments.subList(0, KEYS - 1)).allMatch(WatchResponse::getFragment);
     assertThat(fragments.get(KEYS - 1).getFragment()).isFalse();
+    assertThat(fragments).allMatch(each -> each.getHeader().getRevision() == revision + 1);
     call.cancel();
   }
 

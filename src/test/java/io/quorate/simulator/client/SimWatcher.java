@@ -103,6 +103,7 @@ public final class SimWatcher {
     private long room = isPrompt ? Long.MAX_VALUE / 2 : ROOM_BYTES;
     private boolean armed;
     private boolean wasSynced;
+    private long header;
 
     Stream(SimNode node) {
       this.node = node;
@@ -181,10 +182,11 @@ public final class SimWatcher {
       if (delivery instanceof Delivery.Events events) {
         room -= 100L * events.events().size() * events.count();
         see(events.events());
-        // The batch covers at least the revision of its last event.
-        invariants.check(
-            events.revision() >= seen, "a watch receives %d after %d", events.revision(), seen);
+        checkHeader(events.revision(), seen);
+      } else if (delivery instanceof Delivery.Created created) {
+        header = created.revision();
       } else if (delivery instanceof Delivery.Stored stored) {
+        checkHeader(stored.revision(), stored.first().main());
         readStored(stored);
       } else if (delivery instanceof Delivery.Progress progress) {
         wasSynced = true;
@@ -208,6 +210,13 @@ public final class SimWatcher {
         seen = compacted.compactRevision() - 1;
         close();
       }
+    }
+
+    /** A client may end its replay at the event that has the revision of the header. */
+    private void checkHeader(long revision, long lastEvent) {
+      long least = Math.max(header, lastEvent);
+      invariants.check(revision >= least, "a header names %d after %d", revision, least);
+      header = revision;
     }
 
     /** Reads the events of a large revision part by part, as the handler of a stream does. */

@@ -32,7 +32,13 @@ final class QueueBudget {
   // A response that catches up is large. With 32 KiB, the 10,000 watches of that load all
   // lag by some hundred events at once; with 128 KiB, some of them at a time catch up.
   private static final long RESPONSES_BUDGET_BYTES = 32L << 20;
-  private static final long RESPONSE_BYTES_MAX = 128L << 10;
+  private static final long RESPONSE_SHARE_BYTES_MAX = 128L << 10;
+
+  // etcd sends 1,000 revisions in one response, and some clients resume after the revision of its
+  // header. So a response also takes a part of the heap that calls can spare, but stays below the
+  // 4 MiB that clients of gRPC accept by default.
+  private static final int SPARE_DIVISOR = 4;
+  static final long RESPONSE_BYTES_MAX = 3L << 20;
 
   /** How many other long queues are measured again when one has grown. */
   private static final int REMEASURED_MAX = 2;
@@ -88,9 +94,12 @@ final class QueueBudget {
       return Math.max(equalShare(BUDGET_BYTES, SHARE_BYTES_MAX), Math.min(wanted, granted));
     }
 
-    /** How many bytes of events one response may hold at the moment. */
-    long responseBytes() {
-      return equalShare(RESPONSES_BUDGET_BYTES, RESPONSE_BYTES_MAX);
+    /** How many bytes of events one response may hold while the heap has {@code spareBytes}. */
+    long responseBytes(long spareBytes) {
+      return Math.clamp(
+          spareBytes / SPARE_DIVISOR,
+          equalShare(RESPONSES_BUDGET_BYTES, RESPONSE_SHARE_BYTES_MAX),
+          RESPONSE_BYTES_MAX);
     }
 
     /** The stream has queued events of about {@code eventBytes} each. */

@@ -114,7 +114,7 @@ final class StoredEventsSender {
       sendMessage(first);
       return;
     }
-    byte[] head = WatchEncoder.head(settings.facts(), stored.watchId(), revision, false);
+    byte[] head = WatchEncoder.head(settings.facts(), stored.watchId(), stored.revision(), false);
     unsentBytes = sizeFrom(first);
     if (head.length + unsentBytes > FramedMessage.MESSAGE_BYTES_MAX) {
       end(new Delivery.Aborted(stored.watchId(), revision, tooLarge()));
@@ -146,7 +146,8 @@ final class StoredEventsSender {
   private void sendMessage(EventReader.Part part) {
     Revision next = part.next();
     if (!part.events().isEmpty()) {
-      byte[] head = WatchEncoder.head(settings.facts(), stored.watchId(), revision, next != null);
+      byte[] head =
+          WatchEncoder.head(settings.facts(), stored.watchId(), stored.revision(), next != null);
       out.offer(WatchEncoder.message(head, part.events()));
     }
     if (next == null) {

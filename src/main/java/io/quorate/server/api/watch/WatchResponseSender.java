@@ -105,7 +105,7 @@ final class WatchResponseSender implements WatchSink {
 
   @Override
   public long responseBytes() {
-    return share.responseBytes();
+    return share.responseBytes(overflowClaim.spareBytes());
   }
 
   @Override

@@ -67,4 +67,13 @@ class QueueBudgetTest {
     shares.subList(0, 100).forEach(QueueBudget.Share::close);
     assertThat(shares.get(100).queueBytes(EVENT_BYTES)).isEqualTo(LONG_QUEUE_BYTES_MAX);
   }
+
+  @Test
+  void aResponseExceedsItsEqualShareOnlyWhileTheHeapCanSpareThat() {
+    QueueBudget.Share share = shares.getFirst();
+
+    assertThat(share.responseBytes(1L << 30)).isEqualTo(QueueBudget.RESPONSE_BYTES_MAX);
+    assertThat(share.responseBytes(4L << 20)).isEqualTo(1L << 20);
+    assertThat(share.responseBytes(-1)).isEqualTo(128L << 10);
+  }
 }
