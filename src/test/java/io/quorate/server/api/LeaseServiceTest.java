@@ -331,9 +331,7 @@ class LeaseServiceTest {
     assertThat(grant(7, 60).getTTL()).isEqualTo(60);
     LeaseLeasesResponse all =
         LeaseLeasesResponse.parseFrom(call("LeaseLeases", LeaseLeasesRequest.getDefaultInstance()));
-    assertThat(all.getLeasesList())
-        .extracting(LeaseStatus::getID)
-        .containsExactly(257L, 7L);
+    assertThat(all.getLeasesList()).extracting(LeaseStatus::getID).containsExactly(257L, 7L);
     LeaseRevokeRequest revoke = LeaseRevokeRequest.newBuilder().setID(7).build();
     assertThat(LeaseRevokeResponse.parseFrom(call("LeaseRevoke", revoke)).getHeader().getRevision())
         .isEqualTo(3);
