@@ -1,13 +1,17 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.config.NodeLimits;
+import io.quorate.node.raft.LogErasure;
 import io.quorate.platform.files.Volume;
 import io.quorate.simulator.VirtualTime;
 import io.quorate.simulator.member.SimMachine;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +108,34 @@ class CatchUpTest extends SimulatedCluster {
     startJoining(4);
     machines.get(4L).chunkNanos = CHUNK_NANOS;
     assertCatchesUp(machines.get(4L), 1);
+  }
+
+  @Test
+  void aDefragmentationFailsRatherThanCutTheLogBehindASnapshot() {
+    bootstrapFilled();
+    SimMachine member = returnAfter(KEYS * 2);
+    member.chunkNanos = VirtualTime.SECONDS;
+    writeUntil(() -> member.snapshots == 1);
+    write(WRITES_PER_COMPACTION);
+    assertThatThrownBy(() -> join(leader().maintenance().defragment()))
+        .hasMessageContaining("has deleted values: member " + member.id + " needs it to catch up");
+    member.chunkNanos = CHUNK_NANOS;
+    assertCatchesUp(member, 1);
+    join(leader().maintenance().defragment());
+  }
+
+  @Test
+  void theErasureOfTheLogWaitsForACheckpointOfAnyDuration() {
+    bootstrap(1);
+    Node node = leader();
+    put(node, "a", "1");
+    CompletableFuture<Long> written = new CompletableFuture<>();
+    CompletionStage<?> erased =
+        new LogErasure(node.threads(), node.parts.actors.raft()).finish(() -> written);
+    pass(Duration.ofMinutes(1));
+    long index = join(node.maintenance().checkpoint());
+    node.threads().readerPool().execute(() -> written.complete(index));
+    assertThat(join(erased)).isNotNull();
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KeyHistory;
@@ -8,14 +9,18 @@ import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.SizedPair;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.core.undo.PastListing;
 import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoView;
+import io.quorate.net.peer.LogCapture;
 import io.quorate.node.config.UndoSettings;
+import io.quorate.node.undo.UndoHistory;
 import io.quorate.platform.files.Volume;
 import io.quorate.platform.metrics.MetricsText;
+import io.quorate.testkit.StoredValues;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -24,8 +29,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -304,25 +311,101 @@ class UndoHistoryTest extends SimulatedCluster {
   }
 
   @Test
-  void defragmentationErasesOnlyPlainSecrets() {
+  void rotatedKeyOfKmsV2OrK3sIsAnotherEncryption() {
     bootstrap(1);
-    put(leader(), "/app/config", "kept");
-    put(leader(), "/app/db-password", "plain");
-    put(leader(), "/app/object", "{\"kind\":\"Secret\",\"apiVersion\":\"v1\"}");
+    String ciphertext = "x".repeat(2_000);
+    for (int key : List.of(1, 1, 2)) {
+      put(leader(), "k3s", StoredValues.k3s(key, ciphertext));
+      put(leader(), "kms", StoredValues.kmsV2("kek-" + key, ciphertext));
+      compact();
+      assertThat(past(1, "", 3)).hasSize(2).allMatch(line -> line.endsWith("lost") == (key == 2));
+    }
+  }
+
+  @Test
+  void rotationRewritesTheHistoryOnce() {
+    undo = new UndoSettings(Duration.ofDays(1), 1 << 20, List.of());
+    bootstrap(1);
+    Set<Object> oldest = new HashSet<>();
+    for (String encryption : List.of(KEY_1, KEY_1, KEY_2)) {
+      for (int i = 0; i < 1_000; i++) {
+        put(leader(), "k" + (encryption.equals(KEY_2) ? i : i * 7 % 1_000), encryption + i);
+      }
+      propose(leader(), new StateMachineCommand.Compact(leader().revision()));
+      assertHolds(
+          Duration.ofSeconds(5),
+          () -> {
+            if (encryption.equals(KEY_2)) {
+              oldest.add(files().getFirst().length());
+            }
+            return true;
+          });
+    }
+    assertThat(files()).as("the steps").hasSizeGreaterThan(4);
+    assertThat(oldest).as("the sizes of the oldest file").hasSize(2);
+    assertThat(past(1, "", 1_001)).hasSize(1_000).allMatch(line -> line.endsWith("lost"));
+  }
+
+  private void put(Node node, String key, Bytes value) {
+    KvOp put = new KvOp.Put(Bytes.utf8(key), Value.of(value).compressed(), 0, false, false, false);
+    propose(node, new StateMachineCommand.Write(put));
+  }
+
+  @Test
+  void defragmentationKeepsOnlyValuesThatAreKnownToBeNoSecret() {
+    bootstrap(1);
+    put(leader(), "/app/api-key", "plain");
+    put(leader(), "/app/empty", "");
+    put(leader(), "/app/kubeconfig", "{\"apiVersion\":\"v1\",\"kind\":\"Config\"}");
+    put(leader(), "/app/object", StoredValues.json("Secret", "x"));
+    put(leader(), "/app/release", StoredValues.protobuf("Secret", "x"));
     put(leader(), "/app/secrets/a", KEY_1 + "x");
+    put(leader(), "/app/secrets/store", StoredValues.json("SecretStore", "x"));
+    put(leader(), "/app/tokenizer", StoredValues.protobuf("Deployment", "x"));
     long then = leader().revision();
     delete("/app/");
     compact();
-    assertThat(past(1, "", then)).noneMatch(line -> line.endsWith("lost"));
-    join(leader().maintenance().defragment());
+    List<String> before = past(1, "", then);
+    assertThat(before).hasSize(8).noneMatch(line -> line.endsWith("lost"));
+    try (LogCapture log = LogCapture.of(UndoHistory.class.getName())) {
+      join(leader().maintenance().defragment());
+      assertThat(log.withValues())
+          .containsExactly(
+              "erased values that may be secrets from the undo history: 4: " + (then + 1));
+    }
     kill(1);
     start(1);
     assertThat(past(1, "", then))
         .containsExactly(
-            "/app/config=kept",
-            "/app/db-password lost",
+            "/app/api-key lost",
+            "/app/empty=",
+            "/app/kubeconfig lost",
             "/app/object lost",
-            "/app/secrets/a=" + KEY_1 + "x");
+            "/app/release lost",
+            before.get(5),
+            before.get(6),
+            before.get(7));
+  }
+
+  @Test
+  void defragmentationOfAMemberThatIsBehindFreesTheSpaceAndFails() {
+    bootstrap(3);
+    put(leader(), "a", "secret");
+    long then = leader().revision();
+    Node behind = follower();
+    readIndex(behind);
+    world.network().isolate(Set.of(behind.memberId()), nodes.keySet());
+    delete("a");
+    compact();
+    assertThatThrownBy(() -> join(behind.maintenance().defragment()))
+        .hasMessageContaining("is defragmented, but this member may still have deleted values");
+    assertThat(store(behind.memberId()).resolve("gen-2")).exists();
+    join(leader().maintenance().defragment());
+
+    world.network().endFaults();
+    await(() -> behind.revision() > then);
+    join(behind.maintenance().defragment());
+    assertThat(past(behind.memberId(), "", then)).doesNotContain("a=secret");
   }
 
   @Test

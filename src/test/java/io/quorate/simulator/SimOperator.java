@@ -73,7 +73,7 @@ final class SimOperator {
     }
     if (cluster.swarm.workload == Workload.API && random.chance(cluster.swarm.operatorMillis / 5)) {
       node.call(
-          at -> at.maintenance().defragment(),
+          _ -> node.defragment(),
           done -> cluster.stats.countIf(node.verify() && done != null, SimFault.DEFRAGMENTATION));
     }
   }

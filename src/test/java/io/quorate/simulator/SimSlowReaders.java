@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.chaos.grammar.Call;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.node.Node;
+import io.quorate.node.store.ReaderBudget;
 import io.quorate.platform.files.Volume;
 import io.quorate.proto.etcd.PutRequest;
 import io.quorate.simulator.member.SimNode;
@@ -45,7 +46,7 @@ final class SimSlowReaders {
     learner.chunkNanos = VirtualTime.SECONDS / 2;
     for (int round = 0; round < ROUNDS; round++) {
       if (cluster.random.chance(30)) {
-        cluster.perform("a snapshot", cluster::leader, SimSlowReaders::openUnreadSnapshot);
+        cluster.perform("a snapshot", cluster::leader, at -> openUnreadSnapshot(at, 5));
       }
       rewrite();
       for (SimNode node : earlier) {
@@ -57,17 +58,25 @@ final class SimSlowReaders {
             volume.freeBytes());
       }
     }
-    cluster.perform("a defragmentation", cluster::leader, at -> at.maintenance().defragment());
+    cluster.perform(
+        "a defragmentation", cluster::leader, at -> cluster.find(at.memberId()).defragment());
     learner.chunkNanos = 0;
     earlier.forEach(node -> node.disk().setSize(0));
   }
 
-  private static CompletionStage<?> openUnreadSnapshot(Node node) {
+  static CompletionStage<?> openUnreadSnapshot(Node node, int seconds) {
     return node.maintenance()
         .openSnapshot()
         .thenApply(pages -> {
-          node.threads().schedule(Duration.ofSeconds(5), pages::close);
-          return node.maintenance().readerBudget().open(pages::close);
+          ReaderBudget.Claim claim = node.maintenance().readerBudget().open(pages::close);
+          node.threads()
+              .schedule(
+                  Duration.ofSeconds(seconds),
+                  () -> {
+                    pages.close();
+                    claim.close();
+                  });
+          return claim;
         });
   }
 

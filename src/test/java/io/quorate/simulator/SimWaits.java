@@ -263,7 +263,10 @@ final class SimWaits {
   }
 
   private void expectMaintenance() {
-    expect("a defragmentation", MAINTENANCE_SECONDS, calling(at -> at.maintenance().defragment()));
+    expect(
+        "a defragmentation",
+        MAINTENANCE_SECONDS,
+        calling(at -> cluster.find(at.memberId()).defragment()));
     expect(
         "a snapshot",
         MAINTENANCE_SECONDS,

@@ -117,6 +117,8 @@ final class Simulation {
       cluster.time.run(seconds * VirtualTime.SECONDS);
     } else if (workload == Workload.WAITS) {
       new SimWaits(cluster).run(seconds);
+    } else if (workload == Workload.ERASURES) {
+      new SimErasures(cluster).run();
     }
     cluster.heal();
     cluster.time.after(2 * VirtualTime.SECONDS, () -> holders.forEach(SimLeaseClient::stop));

@@ -33,7 +33,7 @@ class SimulationTest {
   private static final int RUNS_MAX = 300;
 
   /** The sum of the usual numbers of new seeds. */
-  private static final double USUAL_SEEDS = 510;
+  private static final double USUAL_SEEDS = 540;
 
   /** The listed seeds may miss this share of the faults, since the rarest take dozens of runs. */
   private static final double RARE_SHARE = 0.1;
@@ -75,7 +75,8 @@ class SimulationTest {
             "SITES:3",
             "WAITS:3",
             "DISASTERS:3",
-            "ROLLBACKS:3");
+            "ROLLBACKS:3",
+            "ERASURES:3");
   }
 
   @ParameterizedTest
@@ -116,7 +117,9 @@ class SimulationTest {
     "DISASTERS, 3, 40",
     "DISASTERS, 5, 20",
     "ROLLBACKS, 3, 30",
-    "ROLLBACKS, 5, 10"
+    "ROLLBACKS, 5, 10",
+    "ERASURES, 3, 20",
+    "ERASURES, 5, 10"
   })
   @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
@@ -157,6 +160,7 @@ class SimulationTest {
       case WAITS -> EnumSet.range(SimFault.MINORITY_TROUBLE, SimFault.NO_SPACE_ALARM);
       case DISASTERS -> EnumSet.range(SimFault.FORCED_CLUSTER, SimFault.WIPED_JOINER);
       case ROLLBACKS -> EnumSet.range(SimFault.ROLLED_BACK_DISK, SimFault.OTHER_DIGEST);
+      case ERASURES -> EnumSet.range(SimFault.COMPRESSED_VALUE, SimFault.INCOMPLETE_ERASURE);
     };
   }
 

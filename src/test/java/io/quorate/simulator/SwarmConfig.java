@@ -194,7 +194,8 @@ public final class SwarmConfig {
         /* logTailBytes= */ 4_000,
         /* retainedLogBytes= */ draw(random, 0, 500, 20_000),
         /* watchBacklogBytes= */ draw(random, 1_000, 1 << 20),
-        /* snapshotChunkBytes= */ draw(random, 2_000, 1 << 20),
+        /* snapshotChunkBytes= */ draw(
+            random, 2_000, workload == Workload.ERASURES ? 30_000 : 1 << 20),
         new ValuePieces.Rule(/* wholeBytesMax= */ 4, /* freeBytesMin= */ 0),
         Duration.ofNanos(checkpointNanos()));
   }

@@ -15,10 +15,12 @@ public enum Workload {
   /** Like {@link #CONSENSUS} without leases, and with only the faults that cause elections. */
   ELECTIONS,
   /** Disks return to earlier states; see {@link SimRollbacks}. */
-  ROLLBACKS;
+  ROLLBACKS,
+  /** Defragmentations meet other features; see {@link SimErasures}. */
+  ERASURES;
 
   /** Whether the {@link SimNemesis} and the {@link SimOperator} run. */
   boolean hasNemesis() {
-    return this != WAITS && this != DISASTERS && this != ROLLBACKS;
+    return this != WAITS && this != DISASTERS && this != ROLLBACKS && this != ERASURES;
   }
 }

@@ -47,12 +47,14 @@ public interface DiskView extends AutoCloseable {
   }
 
   /**
-   * At least the first {@code bytes} of the value of {@code revision}, or all of it; empty if there
-   * is no such row. Like {@link #previousOf}, it may not verify the checksum.
+   * Whether {@code revision} has a value that is not compressed and begins with {@code prefix}.
+   * Like {@link #previousOf}, it may not verify the checksum.
    */
-  default Bytes valueStart(Revision revision, int bytes) {
+  default boolean storedValueStartsWith(Revision revision, Bytes prefix) {
     RevisionRow row = at(revision);
-    return row == null ? Bytes.EMPTY : row.kv().value().bytes();
+    return row != null
+        && !row.kv().value().isCompressed()
+        && row.kv().value().stored().startsWith(prefix);
   }
 
   /** The head of the row of {@code revision}; null if there is none. */

@@ -1,7 +1,6 @@
 package io.quorate.core.undo;
 
 import io.quorate.base.Bytes;
-import io.quorate.base.Encryption;
 import io.quorate.base.LockKeys;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.DiskView.RowHead;
@@ -10,10 +9,8 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -22,11 +19,9 @@ import java.util.function.Predicate;
  * version with a lease loses its value, which was meant to end with that lease.
  *
  * @param entries in {@link Retired#ORDER}
- * @param reencrypted the keys that were rewritten with another encryption, each with the last such
- *     revision. What they held before must be erased, and has no value in {@code entries}
  * @param to the first write that was not read
  */
-public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypted, Revision to) {
+public record Harvest(List<Retired> entries, Revision to) {
   /** What an entry takes of the heap besides its key and value, and what reading a row costs. */
   public static final int ROW_BYTES = 200;
 
@@ -45,7 +40,6 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
       long bytesMax,
       Predicate<RevisionRow> isWanted) {
     List<Retired> entries = new ArrayList<>();
-    NavigableMap<Bytes, Long> reencrypted = new TreeMap<>();
     Revision to = from;
     Set<Bytes> deletedLater = new TreeSet<>();
     long lookedAhead = 0;
@@ -66,11 +60,6 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
           lookedAhead = row.main();
         }
         boolean isDeletedLater = !row.isTombstone() && deletedLater.contains(row.key());
-        boolean isReencrypted = retires && !row.isTombstone() && changesEncryption(disk, row);
-        if (isReencrypted) {
-          reencrypted.put(row.key(), row.main());
-          bytes += row.key().size();
-        }
         if (retires && (isDeletedLater || isWanted.test(row))) {
           RowHead superseded = disk.superseded(row);
           if (superseded == null) {
@@ -80,7 +69,7 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
           boolean wasDeleted = row.isTombstone() || isDeletedLater;
           if (previous.main() < row.main() && isKept(previous.kv(), row, wasDeleted)) {
             Retired entry = Retired.withoutValue(previous.kv(), row.main(), wasDeleted);
-            if (previous.kv().lease() == 0 && !isReencrypted) {
+            if (previous.kv().lease() == 0) {
               entry =
                   entry.with(
                       Objects.requireNonNull(disk.at(previous.revision())).kv().value().bytes());
@@ -94,21 +83,7 @@ public record Harvest(List<Retired> entries, NavigableMap<Bytes, Long> reencrypt
       }
     }
     entries.sort(Retired.ORDER);
-    Harvest harvest = new Harvest(entries, reencrypted, to);
-    entries.replaceAll(entry -> harvest.erases(entry) ? entry.erased() : entry);
-    return harvest;
-  }
-
-  private static boolean changesEncryption(DiskView disk, RevisionRow row) {
-    int bytes = Encryption.PREFIX_BYTES_MAX;
-    return Encryption.of(disk.valueStart(row.revision(), bytes))
-        .filter(now -> now.differsFromThatOf(disk.valueStart(row.storedPrevious(), bytes)))
-        .isPresent();
-  }
-
-  /** Whether {@code entry} precedes a change of its key's encryption. */
-  public boolean erases(Retired entry) {
-    return entry.until() <= reencrypted.getOrDefault(entry.key(), 0L);
+    return new Harvest(entries, to);
   }
 
   /** The keys that a revision has put, and deletes at or after its write {@code from}. */

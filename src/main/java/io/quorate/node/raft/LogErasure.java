@@ -1,7 +1,5 @@
 package io.quorate.node.raft;
 
-import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.SegmentedLog;
@@ -13,22 +11,33 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the files of all entries that the log has now, as part of a defragmentation. It begins a
  * new segment at once, so that the followers have the whole copy of the store to receive these
- * entries. One that lacks them a little later needs a snapshot. Nothing blocks.
+ * entries. A follower that is silent needs a snapshot afterwards. One that is still catching up
+ * keeps its entries, and the erasure fails. Nothing blocks.
  */
 public final class LogErasure {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-  private static final Duration FOLLOWER_WAIT_MAX = Duration.ofSeconds(1);
+
+  /** How long a follower that lacks entries must be silent before they are discarded anyway. */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
+
+  // Both count from the last checkpoint that was needed, which may take any time.
+  private static final Duration FOLLOWER_WAIT_MAX = Duration.ofSeconds(10);
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+  /** The follower {@code member} was seen catching up at {@code nanos}. */
+  private record Lag(long member, long nanos) {}
 
   private final MemberThreads threads;
   private final ActorRef<RaftCommand> raft;
   private final SegmentedLog log;
   private final CompletableFuture<SegmentedLog.Boundary> boundary;
   private final CompletableFuture<Done> done = new CompletableFuture<>();
+  private volatile @Nullable Lag lag;
 
   /** Ends the present segment. */
   public LogErasure(MemberThreads threads, ActorRef<RaftCommand> raft) {
@@ -37,11 +46,12 @@ public final class LogErasure {
     this.log = JournalRegistry.get(Adapter.toClassic(threads.system())).log();
     this.boundary = log.endSegment();
     // An idle member writes nothing else.
-    raft.tell(new RaftCommand.Discard(0, true));
+    raft.tell(new RaftCommand.Discard(0, true, _ -> {}));
   }
 
   /**
-   * Completes when the earlier segments are deleted.
+   * Completes when the earlier segments are deleted, or fails with an {@link IOException} that has
+   * the reason.
    *
    * @param checkpoint forces a checkpoint, and returns its index
    */
@@ -53,31 +63,44 @@ public final class LogErasure {
 
   private void poll(Supplier<CompletionStage<Long>> checkpoint, long stored, long beginNanos) {
     SegmentedLog.Boundary end = boundary.getNow(null);
-    Duration waited = Duration.ofNanos(threads.clock().nanoTime() - beginNanos);
+    Lag last = lag;
+    boolean isLagging = last != null && !hasPassed(SILENCE_MAX, last.nanos());
     try {
       if (end != null && !log.hasFilesBefore(end)) {
         done.complete(Done.getInstance());
         return;
       }
-      if (waited.compareTo(WAIT_MAX) > 0) {
+      if (last != null && isLagging && hasPassed(FOLLOWER_WAIT_MAX, beginNanos)) {
+        throw new IOException("member %x needs it to catch up".formatted(last.member()));
+      }
+      if (hasPassed(WAIT_MAX, beginNanos)) {
         throw new IOException("its entries are not applied, or its files cannot be deleted");
       }
     } catch (IOException e) {
-      done.completeExceptionally(
-          new EtcdException(
-              EtcdError.Code.INTERNAL,
-              "etcdserver: the store is defragmented, but the Raft log still has deleted values: "
-                  + e.getMessage()));
+      done.completeExceptionally(e);
       return;
     }
     long index = end == null ? Long.MAX_VALUE : end.index();
     boolean isStored = stored >= index;
     raft.tell(
-        new RaftCommand.Discard(isStored ? index : 0, waited.compareTo(FOLLOWER_WAIT_MAX) > 0));
-    (isStored ? CompletableFuture.completedStage(stored) : checkpoint.get())
-        .thenAccept(now ->
-            threads.schedule(
-                POLL_INTERVAL,
-                () -> threads.readerPool().execute(() -> poll(checkpoint, now, beginNanos))));
+        new RaftCommand.Discard(
+            isStored ? index : 0,
+            !isLagging && hasPassed(SILENCE_MAX, beginNanos),
+            member -> lag = new Lag(member, threads.clock().nanoTime())));
+    (isStored || end == null ? CompletableFuture.completedStage(stored) : checkpoint.get())
+        .thenAccept(now -> {
+          long sinceNanos = now > stored ? threads.clock().nanoTime() : beginNanos;
+          threads.schedule(
+              POLL_INTERVAL,
+              () -> threads.readerPool().execute(() -> poll(checkpoint, now, sinceNanos)));
+        })
+        .exceptionally(failure -> {
+          done.completeExceptionally(failure);
+          return null;
+        });
+  }
+
+  private boolean hasPassed(Duration time, long sinceNanos) {
+    return threads.clock().nanoTime() - sinceNanos > time.toNanos();
   }
 }

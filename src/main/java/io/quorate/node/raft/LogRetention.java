@@ -118,9 +118,20 @@ final class LogRetention {
     return discarded > before;
   }
 
-  /** Gives up the entries to {@code index}, which a checkpoint has, unless a member lacks them. */
-  void discard(long index, Collection<Progress> members) {
-    if (members.stream().allMatch(member -> lastHeldBy(member) >= index)) {
+  /**
+   * Gives up the entries that {@code request} names, unless a member lacks them. A member that is
+   * catching up is never overruled: it might otherwise get one snapshot after another.
+   */
+  void discard(RaftCommand.Discard request, long first, Collection<Progress> members) {
+    long index = request.index();
+    List<Progress> lacking =
+        members.stream().filter(it -> nextFromLog(it) >= first && lastHeldBy(it) < index).toList();
+    List<Progress> catchingUp =
+        lacking.stream()
+            .filter(it -> it.isActive() || it.state() instanceof ProgressState.Snapshot)
+            .toList();
+    catchingUp.forEach(member -> request.onLag().accept(member.id()));
+    if ((request.isForced() ? catchingUp : lacking).isEmpty()) {
       recent.removeIf(mark -> mark.index() <= index);
       held.removeIf(mark -> mark.index() <= index);
       obsolete = Math.max(obsolete, index);

@@ -8,6 +8,7 @@ import io.quorate.storage.lmdb.StoreImport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /** The messages of the {@link RaftActor}. */
 public sealed interface RaftCommand {
@@ -93,7 +94,8 @@ public sealed interface RaftCommand {
   /**
    * Discards the entries up to {@code index}, which a synced checkpoint contains.
    *
-   * @param isForced whether a leader does so even if a follower lacks them
+   * @param isForced whether a leader does so even if a silent follower lacks them
+   * @param onLag is told of a follower that is catching up, and still needs them
    */
-  record Discard(long index, boolean isForced) implements RaftCommand {}
+  record Discard(long index, boolean isForced, LongConsumer onLag) implements RaftCommand {}
 }

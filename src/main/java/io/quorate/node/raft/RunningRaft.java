@@ -289,7 +289,7 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
 
   private Behavior<RaftCommand> onDiscard(RaftCommand.Discard message) {
     if (!snapshots.isInstalling() && message.index() <= applied) {
-      actor.retention.discard(message.index(), message.isForced() ? List.of() : raft.progress());
+      actor.retention.discard(message, raft.log().first(), raft.progress());
       compactLog();
     }
     return this;

@@ -410,6 +410,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   private CompletionStage<Path> beginCopy() {
     try {
+      dependencies.readers().beforeWrite(() -> 0);
       Runnable checkRoom = space.admitCopy(store.copyBytes());
       StoreCopy copy = store.beginDefragmentation();
       Executor pool = dependencies.threads().readerPool();
@@ -436,7 +437,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     }
     dependencies.installation().begins();
     dependencies.hold().breakAll();
+    long replacedBytes = store.fileBytes();
     store.install(install.content());
+    dependencies.readers().replaced(replacedBytes);
     // Reads that have begun meanwhile have seen the old store.
     dependencies.hold().breakAll();
     timers.cancel(Signal.COMPACT_STEP);
@@ -479,7 +482,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   /** Returns the failure if the rest of the copy did not fit; the store is unchanged then. */
   private @Nullable Throwable switchTo(Path copy) throws IOException {
     try {
+      long replacedBytes = store.fileBytes();
       store.finishDefragmentation(copy);
+      dependencies.readers().replaced(replacedBytes);
       return null;
     } catch (DiskFullException e) {
       return e;

@@ -7,12 +7,15 @@ import io.quorate.storage.lmdb.LmdbStore;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps long readers from filling the disk. While a reader is open, the store cannot reuse the
  * pages that writes free, so its file grows. The budget bounds the unused pages of the file,
  * whoever has caused them, and so covers all readers and all their attempts together. Beyond it, a
- * reader continues only while the writes fit into the pages that were free when it began. Any
+ * reader continues only while the writes fit into the pages that were free when it began. A reader
+ * of a replaced store keeps that whole file on the disk, which counts against the same budget. Any
  * thread.
  */
 public final class ReaderBudget {
@@ -26,6 +29,7 @@ public final class ReaderBudget {
   private final LmdbStore store;
   private final DiskSpace space;
   private final List<Claim> claims = new CopyOnWriteArrayList<>();
+  private long replacements;
 
   /** The budget of {@code store}, whose free pages {@code space} counts from now on. */
   public ReaderBudget(LmdbStore store, DiskSpace space) {
@@ -34,11 +38,15 @@ public final class ReaderBudget {
     space.countFreePages(() -> store.pages().freeBytes());
   }
 
+  /** The deleted file of a store, which the readers that were open at the time share. */
+  private record ReplacedFile(long number, long bytes) {}
+
   /** The share of one reader. */
   public final class Claim implements AutoCloseable {
     private final Runnable end;
     private final LmdbStore.Pages begin = store.pages();
     private long writtenBytes;
+    private @Nullable ReplacedFile held;
     private volatile boolean isRevoked;
 
     private Claim(Runnable end) {
@@ -61,6 +69,12 @@ public final class ReaderBudget {
       return now.fileBytes() > begin.fileBytes() || writtenBytes > begin.freeBytes() * REUSED_SHARE;
     }
 
+    private void revoke() {
+      isRevoked = true;
+      close();
+      end.run();
+    }
+
     @Override
     public void close() {
       claims.remove(this);
@@ -78,6 +92,13 @@ public final class ReaderBudget {
     return claim;
   }
 
+  /** Charges the file of {@code bytes} that another one has just replaced to its readers. */
+  void replaced(long bytes) {
+    ReplacedFile file = new ReplacedFile(++replacements, bytes);
+    claims.stream().filter(claim -> claim.held == null).forEach(claim -> claim.held = file);
+    beforeWrite(() -> 0);
+  }
+
   /** Ends the readers for which the next write, of about {@code bytes}, leaves no room. */
   void beforeWrite(LongSupplier bytes) {
     if (claims.isEmpty()) {
@@ -85,13 +106,22 @@ public final class ReaderBudget {
     }
     long next = bytes.getAsLong();
     LmdbStore.Pages now = store.pages();
-    boolean isUsed = now.freeBytes() + next > space.freePageBytesMax(store.copyBytes());
+    List<ReplacedFile> files =
+        claims.stream().flatMap(claim -> Stream.ofNullable(claim.held)).distinct().toList();
+    long heldBytes = files.stream().mapToLong(ReplacedFile::bytes).sum();
+    long room = space.readerBytesMax(store.copyBytes(), heldBytes) - now.freeBytes() - next;
+    // The oldest first. Unlike pages, these files return their space.
+    for (ReplacedFile file : files) {
+      if (heldBytes > room) {
+        heldBytes -= file.bytes();
+        claims.stream().filter(claim -> file.equals(claim.held)).forEach(Claim::revoke);
+      }
+    }
+    boolean isUsed = room < 0;
     for (Claim claim : claims) {
       claim.writtenBytes += next;
       if (isUsed && claim.growsTheFile(now)) {
-        claim.isRevoked = true;
-        claim.close();
-        claim.end.run();
+        claim.revoke();
       }
     }
   }

@@ -1,12 +1,12 @@
 package io.quorate.node.undo;
 
-import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Harvest;
+import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.Shrinkage;
 import io.quorate.core.undo.UndoSegment;
 import io.quorate.node.config.UndoSettings;
@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -109,15 +110,14 @@ final class Archiver {
       skipTo(current.last());
       return current.last();
     }
-    if (!harvest.reencrypted().isEmpty()) {
-      // First, so that a restart in between repeats it.
-      Bytes end = KeyRange.single(harvest.reencrypted().lastKey()).to();
-      directory.erase(new KeyRange(harvest.reencrypted().firstKey(), end), harvest::erases);
-    }
+    List<Retired> entries =
+        harvest.entries().stream()
+            .map(entry -> current.reencrypted().erases(entry) ? entry.erased() : entry)
+            .toList();
     UndoSegment.Span span = span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix());
-    UndoFile file = directory.append(span, harvest.entries(), now);
+    UndoFile file = directory.append(span, entries, now);
     // The values are in memory now, so that a defragmentation need not read them again.
-    if (harvest.entries().stream().noneMatch(SecretErasure::isPlainSecret)) {
+    if (entries.stream().noneMatch(SecretErasure::mayBeSecret)) {
       directory.markCleared(file);
     }
     position = harvest.to();
@@ -125,11 +125,16 @@ final class Archiver {
     return position.main() - 1;
   }
 
-  private CopyPlan planFrom(Revision from, long last) {
+  private CopyPlan planFrom(Revision from, long last) throws IOException {
     CopyPlan current = plan;
     if (current == null || current.last() < from.main()) {
       current = CopyPlan.of(store, from, last, settings, onProgress);
       unreportedRevision = from.main();
+      // Before any of the writes is copied, so that a restart in between repeats it.
+      Optional<KeyRange> reencrypted = current.reencrypted().keys();
+      if (reencrypted.isPresent()) {
+        directory.erase(reencrypted.get(), current.reencrypted()::erases);
+      }
     }
     return current;
   }

@@ -1,5 +1,6 @@
 package io.quorate.node.undo;
 
+import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
@@ -7,10 +8,12 @@ import io.quorate.core.mvcc.RowSize;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.FairShares;
 import io.quorate.core.undo.Harvest;
+import io.quorate.core.undo.Reencryptions;
 import io.quorate.core.undo.VersionSample;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.util.LongSummaryStatistics;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -19,8 +22,9 @@ import java.util.function.Predicate;
  * before its deletion. The versions in between get fair shares of a limit.
  *
  * @param bytes the size of all retired versions
+ * @param reencrypted what these writes erase
  */
-record CopyPlan(long first, long last, long bytes, FairShares shares) {
+record CopyPlan(long first, long last, long bytes, FairShares shares, Reencryptions reencrypted) {
   /** Any compaction may copy so much, or this part of the budget if that is more. */
   private static final long COPIED_BYTES_MIN = 32L << 20;
 
@@ -32,10 +36,18 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
   /** Bounds how long a view of the store stays open. */
   private static final long VIEW_ROWS_MAX = 10_000;
 
-  /** Reads the sizes of the retired versions. Blocks. */
+  /** A plan ends early once its re-encrypted keys take so much of the heap. */
+  private static final long REENCRYPTED_BYTES_MAX = Heap.MAX_BYTES / 64;
+
+  /**
+   * Reads the sizes and the encryption of the versions that are retired up to revision {@code
+   * lastMax}. Blocks.
+   */
   static CopyPlan of(
-      LmdbStore store, Revision from, long last, UndoSettings settings, Runnable onProgress) {
-    VersionSample sample = new VersionSample(last);
+      LmdbStore store, Revision from, long lastMax, UndoSettings settings, Runnable onProgress) {
+    VersionSample sample = new VersionSample(lastMax);
+    Reencryptions reencrypted = new Reencryptions();
+    AtomicLong last = new AtomicLong(lastMax);
     LongSummaryStatistics sizes = new LongSummaryStatistics();
     for (Revision at = Revision.START, next = from; at.isBefore(next); ) {
       at = next;
@@ -43,6 +55,13 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
         Predicate<RevisionRow> measure =
             row -> {
               onProgress.run();
+              if (row.main() > last.get()) {
+                return false;
+              }
+              reencrypted.add(view, row);
+              if (reencrypted.heapBytes() > REENCRYPTED_BYTES_MAX) {
+                last.set(row.main());
+              }
               RowSize size = view.sizeOf(row.storedPrevious());
               long bytes =
                   (long) Harvest.ROW_BYTES
@@ -56,14 +75,24 @@ record CopyPlan(long first, long last, long bytes, FairShares shares) {
             };
         next =
             Harvest.read(
-                    view, at, last, settings.excluded(), VIEW_ROWS_MAX * Harvest.ROW_BYTES, measure)
+                    view,
+                    at,
+                    last.get(),
+                    settings.excluded(),
+                    VIEW_ROWS_MAX * Harvest.ROW_BYTES,
+                    measure)
                 .to();
       }
     }
     long limit =
         Math.max(COPIED_BYTES_MIN, settings.bytesMax() / BUDGET_PARTS)
             + Math.min(sizes.getCount() * COPIED_BYTES_PER_ROW, settings.bytesMax() / 2);
-    return new CopyPlan(from.main(), last, sizes.getSum(), new FairShares(sample, (double) limit));
+    return new CopyPlan(
+        from.main(),
+        last.get(),
+        sizes.getSum(),
+        new FairShares(sample, (double) limit),
+        reencrypted);
   }
 
   /** The values of keys with a lease are not kept, so they take no share. */

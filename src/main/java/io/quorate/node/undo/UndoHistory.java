@@ -286,9 +286,17 @@ public final class UndoHistory implements Checkpointer.Archive {
     return remove(at, () -> directory.erase(keys, entry -> true));
   }
 
-  /** The same for the values of {@link SecretErasure}. */
+  /** The same for the values of {@link SecretErasure}, of which it logs the number. */
   public CompletionStage<Long> eraseSecrets(long at) {
-    return remove(at, () -> SecretErasure.run(directory, store, at));
+    return remove(
+        at,
+        () -> {
+          long erased = SecretErasure.run(directory, store, at);
+          LOG.atInfo()
+              .addKeyValue("erased-values", erased)
+              .addKeyValue("compact-revision", at)
+              .log("erased values that may be secrets from the undo history");
+        });
   }
 
   private CompletionStage<Long> remove(long at, Work removal) {

@@ -115,14 +115,16 @@ public final class DiskSpace {
   }
 
   /**
-   * How many free bytes readers may cause within the store's file. That leaves a second reserve to
-   * the log and the expendable files, and room for a copy of {@code copyBytes} if one fits at all.
-   * The result does not depend on how much the readers have taken. Blocks.
+   * How many bytes readers may take: free pages within the store's file, and replaced files, of
+   * which they now keep {@code heldBytes}. That leaves a second reserve to the log and the
+   * expendable files, and room for a copy of {@code copyBytes} if one fits at all. The result does
+   * not depend on how much the readers have taken. Blocks.
    */
-  public long freePageBytesMax(long copyBytes) {
+  public long readerBytesMax(long copyBytes, long heldBytes) {
     Volume now = storeVolume();
     long reserve = now.reserveBytes();
-    long unused = Math.min(now.freeBytes(), Long.MAX_VALUE / 2) + freePageBytes.getAsLong();
+    long unused =
+        Math.min(now.freeBytes(), Long.MAX_VALUE / 2) + freePageBytes.getAsLong() + heldBytes;
     long room = unused - 2 * reserve;
     boolean copyFits = copyBytes + reserve / 2 <= unused;
     // Even a member that is short must be able to save a backup under light writes.

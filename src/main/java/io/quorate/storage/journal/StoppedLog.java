@@ -4,11 +4,14 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import io.quorate.base.Membership;
+import io.quorate.core.raft.HardState;
 import io.quorate.core.raft.LogEntry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +69,44 @@ public final class StoppedLog implements Closeable {
   /** The entries from {@code from} on, up to {@code bytesMax}, but at least one if there is any. */
   public List<LogEntry> read(long from, long to, long bytesMax) throws IOException {
     return reader.read(from, to, bytesMax);
+  }
+
+  /**
+   * Deletes the entries up to {@code index} of {@code term}, which a synced store contains, with
+   * their files. The later entries move to a new segment in one record, so that a crash leaves the
+   * log whole.
+   *
+   * @return the later entries
+   * @throws IOException if they exceed {@code movedBytesMax}, or a file remains
+   */
+  public List<LogEntry> eraseTo(long index, long term, long movedBytesMax) throws IOException {
+    GroupState group = Objects.requireNonNull(log.state().group(LogEvent.PERSISTENCE_ID));
+    long last = group.lastIndex();
+    List<LogEntry> later = last > index ? read(index + 1, last, movedBytesMax) : List.of();
+    if (index + later.size() != last) {
+      throw new IOException("too many of its entries are not applied");
+    }
+    HardState known = group.hardState();
+    HardState hard = new HardState(known.term(), known.vote(), Math.max(known.commit(), index));
+    List<LogEvent> events =
+        List.of(
+            new LogEvent.LogReset(hard, index, term, group.membersIndex(), group.members()),
+            new LogEvent.EntriesAppended(hard, index + 1, later));
+    long replaced = log.state().highestSequenceNr(LogEvent.PERSISTENCE_ID);
+    CompletableFuture<SegmentedLog.Boundary> boundary = log.endSegment();
+    log.append(record -> {
+      WriteRecord.begin(record, LogEvent.PERSISTENCE_ID, true, replaced + 1, events.size(), "");
+      events.forEach(event -> WriteRecord.putEvent(record, 0, "", event));
+      return List.of(
+          new WriteRecord.AppendedWrite(LogEvent.PERSISTENCE_ID, replaced + events.size(), events));
+    });
+    log.deleteTo(LogEvent.PERSISTENCE_ID, replaced);
+    log.saveSyncedOffset();
+    log.awaitBackground();
+    if (log.hasFilesBefore(boundary.join())) {
+      throw new IOException("its files cannot be deleted");
+    }
+    return later;
   }
 
   @Override

@@ -122,10 +122,15 @@ final class LmdbView implements DiskView {
   }
 
   @Override
-  public Bytes valueStart(Revision revision, int bytes) {
+  public boolean storedValueStartsWith(Revision revision, Bytes prefix) {
     ByteBuffer found = generation.revs().get(txn, keys.ofRevision(revision));
-    Bytes start = found == null ? null : codec.valueStart(found, bytes);
-    return start != null ? start : DiskView.super.valueStart(revision, bytes);
+    if (found == null || RowCodec.hasPlainLength(found)) {
+      return false;
+    }
+    Bytes start = codec.valueStart(found, prefix.size());
+    return start != null
+        ? start.equals(prefix)
+        : DiskView.super.storedValueStartsWith(revision, prefix);
   }
 
   @Override

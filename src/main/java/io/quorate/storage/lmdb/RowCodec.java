@@ -256,9 +256,9 @@ final class RowCodec {
     return new RowHead(decodeWithoutValue(lmdbKey, in), size(lmdbKey, in).valueBytes());
   }
 
-  /** Up to {@code bytes} of the plain value in a row of {@code revs}, unverified, or else null. */
+  /** Up to {@code bytes} of an uncompressed value in {@code revs}, unverified, or else null. */
   @Nullable Bytes valueStart(ByteBuffer in, int bytes) {
-    RowSize size = isInPieces(in) || hasPlainLength(in) ? null : unverifiedSize(in);
+    RowSize size = isInPieces(in) ? null : unverifiedSize(in);
     return size == null ? null : Bytes.copyOf(in.slice(at, Math.min(bytes, size.valueBytes())));
   }
 

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -207,15 +208,20 @@ public final class UndoDirectory implements DiskSpace.Expendable {
     return cleared.contains(file);
   }
 
-  /** Like {@link #erase(KeyRange, Predicate)}, without reading the files that have no match. */
-  public void erase(KeyRange keys, Predicate<Retired> matches, Predicate<UndoFile> hasNoMatch)
+  /**
+   * Like {@link #erase(KeyRange, Predicate)}, without reading the files that have no match.
+   *
+   * @return how many values it has erased
+   */
+  public long erase(KeyRange keys, Predicate<Retired> matches, Predicate<UndoFile> hasNoMatch)
       throws IOException {
     Predicate<Retired> isErased =
         entry -> entry.valueBytes() > 0 && keys.contains(entry.key()) && matches.test(entry);
+    long erased = 0;
     for (UndoFile file : files) {
       try {
         if (!hasNoMatch.test(file) && hasAny(file, keys, isErased)) {
-          rewrite(List.of(file), entry -> false, isErased);
+          erased += rewrite(List.of(file), entry -> false, isErased);
         }
       } catch (UndoFile.UnreadableException e) {
         failed(e);
@@ -231,6 +237,7 @@ public final class UndoDirectory implements DiskSpace.Expendable {
         DurableFile.remove(path);
       }
     }
+    return erased;
   }
 
   private boolean hasAny(UndoFile file, KeyRange keys, Predicate<Retired> matches) {
@@ -250,9 +257,11 @@ public final class UndoDirectory implements DiskSpace.Expendable {
     rewrite(parts, isEvicted, entry -> false);
   }
 
-  private void rewrite(
+  /** Returns how many values it has erased. */
+  private long rewrite(
       List<UndoFile> parts, Predicate<Retired> isEvicted, Predicate<Retired> isErased)
       throws IOException {
+    AtomicLong erased = new AtomicLong();
     List<UndoFile.Cursor> cursors = new ArrayList<>();
     Runnable closeParts = () -> cursors.forEach(UndoFile.Cursor::close);
     try {
@@ -274,14 +283,18 @@ public final class UndoDirectory implements DiskSpace.Expendable {
               Retired entry = head.getKey();
               if (isEvicted.test(entry)) {
                 evicted.add(entry.key(), Evictions.Last.of(entry.until(), entry.wasDeleted()));
+              } else if (isErased.test(entry)) {
+                writer.add(entry.erased());
+                erased.incrementAndGet();
               } else {
-                writer.add(isErased.test(entry) ? entry.erased() : entry);
+                writer.add(entry);
               }
               advance.accept(head.getValue());
             }
             return evicted.byPrefix();
           },
           closeParts);
+      return erased.get();
     } finally {
       closeParts.run();
     }

@@ -2,11 +2,14 @@ package io.quorate.storage.values;
 
 import io.quorate.base.ByteReader;
 import io.quorate.base.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.zip.CRC32C;
-import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 
 /**
  * The frame in which Kubernetes 1.38 stores a compressed object (KEP-6264): the magic, one byte for
@@ -35,19 +38,41 @@ public final class CompressedObject {
    * algorithm, or would exceed {@link #OBJECT_BYTES_MAX}.
    */
   public static Bytes unwrap(Bytes value) {
-    if (!value.startsWith(MAGIC) || value.size() < BODY_AT || !isIntact(value.unsafeArray())) {
+    if (!value.startsWith(MAGIC)) {
       return value;
     }
-    Bytes body = value.slice(BODY_AT, value.size());
-    try {
-      return switch (value.at(MAGIC.size())) {
-        case STORED -> body;
-        case DEFLATE -> inflate(body);
-        default -> value;
-      };
-    } catch (DataFormatException | IllegalArgumentException malformed) {
+    try (InputStream object = open(value)) {
+      int size = value.at(MAGIC.size()) == DEFLATE ? declaredSize(value) : value.size() - BODY_AT;
+      byte[] bytes = object.readNBytes(size);
+      return bytes.length == size && object.read() < 0 ? Bytes.wrap(bytes) : value;
+    } catch (IOException malformed) {
       return value;
     }
+  }
+
+  /**
+   * The object in {@code value}, which is inflated only as far as it is read; the value itself if
+   * it is not a frame. The caller closes the stream.
+   *
+   * @throws IOException if the frame is damaged, has an unknown algorithm, or declares more than
+   *     {@link #OBJECT_BYTES_MAX}
+   */
+  static InputStream open(Bytes value) throws IOException {
+    if (!value.startsWith(MAGIC)) {
+      return from(value, 0);
+    }
+    if (value.size() < BODY_AT || !isIntact(value.unsafeArray())) {
+      throw new IOException("the frame is damaged");
+    }
+    return switch (value.at(MAGIC.size())) {
+      case STORED -> from(value, BODY_AT);
+      case DEFLATE -> inflating(value);
+      default -> throw new IOException("the algorithm is unknown");
+    };
+  }
+
+  private static InputStream from(Bytes value, int offset) {
+    return new ByteArrayInputStream(value.unsafeArray(), offset, value.size() - offset);
   }
 
   private static boolean isIntact(byte[] frame) {
@@ -58,27 +83,29 @@ public final class CompressedObject {
         == ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN).getInt(CHECKSUM_AT);
   }
 
-  private static Bytes inflate(Bytes body) throws DataFormatException {
-    int size = new ByteReader(body).getVarInt();
-    if (size > OBJECT_BYTES_MAX) {
-      throw new DataFormatException("too large");
+  private static int declaredSize(Bytes frame) throws IOException {
+    ByteReader size = new ByteReader(frame);
+    try {
+      size.getRaw(BODY_AT);
+      return size.getVarInt();
+    } catch (IllegalArgumentException malformed) {
+      throw new IOException("the size is malformed", malformed);
     }
-    int streamAt = 1;
-    while (body.at(streamAt - 1) < 0) {
+  }
+
+  private static InputStream inflating(Bytes frame) throws IOException {
+    if (declaredSize(frame) > OBJECT_BYTES_MAX) {
+      throw new IOException("the object is too large");
+    }
+    int streamAt = BODY_AT + 1;
+    while (frame.at(streamAt - 1) < 0) {
       streamAt++;
     }
-    Inflater inflater = new Inflater(true);
-    try {
-      inflater.setInput(body.unsafeArray(), streamAt, body.size() - streamAt);
-      byte[] object = new byte[size];
-      if (inflater.inflate(object) < size
-          || inflater.inflate(new byte[1]) > 0
-          || !inflater.finished()) {
-        throw new DataFormatException("not of the declared size");
+    return new InflaterInputStream(from(frame, streamAt), new Inflater(true)) {
+      @Override
+      public void close() {
+        inf.end();
       }
-      return Bytes.wrap(object);
-    } finally {
-      inflater.end();
-    }
+    };
   }
 }

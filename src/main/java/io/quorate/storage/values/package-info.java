@@ -1,4 +1,4 @@
-/** What stored values are: compressed objects of Kubernetes, and secrets. */
+/** What stored values are: the objects of Kubernetes, their kinds and their compression. */
 @NullMarked
 package io.quorate.storage.values;
 

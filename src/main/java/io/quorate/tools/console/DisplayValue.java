@@ -4,18 +4,24 @@ import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.RawText;
 import io.quorate.base.SafeText;
-import io.quorate.storage.values.Secrets;
+import io.quorate.storage.values.ObjectKind;
 import io.quorate.tools.values.Decoded;
 import io.quorate.tools.values.Format;
 import io.quorate.tools.values.Values;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A value as the console displays it. */
 final class DisplayValue {
   private static final int TEXT_CHARS_MAX = 256 * 1024;
   private static final int PREVIEW_CHARS_MAX = 200;
+
+  /** A guess, which is harmless where it is wrong: the user can reveal the value. */
+  private static final Pattern SECRET_KEY =
+      Pattern.compile("secret|passw|credential|token|private.?key", Pattern.CASE_INSENSITIVE);
 
   private final Bytes value;
   private final Decoded natural;
@@ -24,7 +30,9 @@ final class DisplayValue {
   DisplayValue(ByteString key, ByteString value) {
     this.value = Bytes.wrap(value.toByteArray());
     this.natural = Values.decode(this.value);
-    this.isSecret = Secrets.isSecret(Bytes.wrap(key.toByteArray()), this.value);
+    this.isSecret =
+        SECRET_KEY.matcher(key.toString(StandardCharsets.ISO_8859_1)).find()
+            || ObjectKind.of(this.value).isSecret();
   }
 
   /** The format that a request asks for, if any. */

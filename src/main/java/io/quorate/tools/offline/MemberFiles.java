@@ -1,5 +1,10 @@
 package io.quorate.tools.offline;
 
+import io.quorate.base.Heap;
+import io.quorate.core.raft.LogEntry;
+import io.quorate.core.statemachine.CommandCodec;
+import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.DataDirLayout;
@@ -12,6 +17,7 @@ import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;
 import io.quorate.storage.journal.LogFiles;
 import io.quorate.storage.journal.RaftRecovery;
+import io.quorate.storage.journal.StoppedLog;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
@@ -24,6 +30,9 @@ import java.util.Optional;
  * thread-safe; blocks.
  */
 public final class MemberFiles implements AutoCloseable {
+  /** How much of the log a defragmentation holds in the heap. */
+  private static final long UNAPPLIED_BYTES_MAX = Heap.MAX_BYTES / 4;
+
   private final DataDir dir;
 
   private MemberFiles(DataDir dir) {
@@ -164,14 +173,18 @@ public final class MemberFiles implements AutoCloseable {
    *
    * @param before before the defragmentation, in bytes
    * @param after after it
+   * @param erasedValues how many values it has erased from the undo history
    */
-  public record Defragmented(long before, long after) {}
+  public record Defragmented(long before, long after, long erasedValues) {}
 
   /**
-   * Copies the store into a file without free pages, which replaces it atomically. Erases secrets
-   * as a running member does, except in the log.
+   * Copies the store into a file without free pages, which replaces it atomically. Erases compacted
+   * values as a running member does. If some remain, it frees the space and then fails.
    */
   public Defragmented defragment() throws IOException, DataDirException {
+    Defragmented result;
+    StoreMeta meta;
+    long removedTo;
     try (LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
       long before = store.fileBytes();
       // A stopped member writes nothing else, so the copy may take the reserve.
@@ -181,12 +194,46 @@ public final class MemberFiles implements AutoCloseable {
         throw new DiskFullException(dir.store(), needed, free);
       }
       store.finishDefragmentation(store.beginDefragmentation().run());
-      SecretErasure.run(dir.store(), owner().identity().clusterId(), store);
+      long erased = SecretErasure.run(dir.store(), owner().identity().clusterId(), store);
       dir.deleteEtcdFiles();
-      return new Defragmented(before, store.fileBytes());
+      result = new Defragmented(before, store.fileBytes(), erased);
+      meta = store.meta();
+      removedTo = store.compactionProgress().finished();
     } catch (RuntimeException e) {
       // The store reports a full disk and damaged pages like this.
       throw new IOException(e.getMessage(), e);
+    }
+    // Only the member, which has its flags, can copy a compaction to the undo history.
+    if (meta != null && (eraseLog(meta) || removedTo < meta.compacted())) {
+      throw new IOException(
+          "the store is defragmented, but still has deleted values: a compaction is unfinished;"
+              + " start the member, and defragment it again");
+    }
+    return result;
+  }
+
+  /** Deletes the entries that the store has; returns whether a later one compacts further. */
+  private boolean eraseLog(StoreMeta store) throws IOException, DataDirException {
+    if (!dir.hasJournal()) {
+      return false;
+    }
+    try {
+      if (lastEntryToApply() == 0) {
+        throw new IOException("a snapshot has replaced it, and the member has not started since");
+      }
+      try (StoppedLog log = StoppedLog.open(log())) {
+        return log.eraseTo(store.appliedIndex(), store.appliedTerm(), UNAPPLIED_BYTES_MAX).stream()
+            .filter(entry -> entry.kind() != LogEntry.Kind.CONF_CHANGE && !entry.data().isEmpty())
+            .anyMatch(entry ->
+                CommandCodec.decode(entry.data()).command()
+                        instanceof StateMachineCommand.Compact compaction
+                    && compaction.revision() > store.compacted());
+      }
+    } catch (IOException e) {
+      throw new IOException(
+          "the store is defragmented, but the Raft log still has deleted values: "
+              + FileErrors.reason(e),
+          e);
     }
   }
 

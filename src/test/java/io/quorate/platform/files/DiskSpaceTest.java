@@ -210,9 +210,11 @@ class DiskSpaceTest {
     for (long taken : new long[] {0, 30, 60}) {
       free = 360 - taken;
       space.countFreePages(() -> taken);
-      assertThat(space.freePageBytesMax(100)).isEqualTo(60);
-      assertThat(space.freePageBytesMax(300)).as("the least").isEqualTo(25);
-      assertThat(space.freePageBytesMax(320)).as("no copy fits").isEqualTo(80);
+      assertThat(space.readerBytesMax(100, 0)).isEqualTo(60);
+      assertThat(space.readerBytesMax(300, 0)).as("the least").isEqualTo(25);
+      assertThat(space.readerBytesMax(320, 0)).as("no copy fits").isEqualTo(80);
+      space.countFreePages(() -> 0);
+      assertThat(space.readerBytesMax(100, taken)).as("in replaced files").isEqualTo(60);
     }
   }
 }

@@ -10,21 +10,46 @@ import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.UndoView;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Every version of every key, with which what a member says of compacted revisions must agree. */
 public final class UndoModel {
   public static final KeyRange ALL = KeyRange.prefix(Bytes.EMPTY);
 
   private final TreeMap<Bytes, TreeMap<Long, MvccKeyValue>> versions = new TreeMap<>();
+  private final Set<Bytes> kept = new TreeSet<>();
+  private final Set<Bytes> reencrypted = new TreeSet<>();
 
   /** Adds a put or a tombstone. */
   public void add(MvccKeyValue kv) {
     versions.computeIfAbsent(kv.key(), any -> new TreeMap<>()).put(kv.modRevision(), kv);
   }
 
-  /** Checks a page of {@code range}; returns whether it claims to be exact. */
-  public boolean check(PastRange range, PastRange.Page page, UndoView undo) {
+  /** No defragmentation may erase {@code value}. */
+  public void mustKeep(Bytes value) {
+    kept.add(value);
+  }
+
+  /** Any compaction may erase {@code value}, since its key is encrypted anew. */
+  public void mayErase(Bytes value) {
+    reencrypted.add(value);
+  }
+
+  private boolean mayBeLost(MvccKeyValue kv, long erasedTo) {
+    Bytes value = kv.value().bytes();
+    Long until = versions.get(kv.key()).higherKey(kv.modRevision());
+    return reencrypted.contains(value)
+        || (until != null && until <= erasedTo && !kept.contains(value));
+  }
+
+  /**
+   * Checks a page of {@code range}; returns whether it claims to be exact.
+   *
+   * @param erasedTo the compact revision of the member's last defragmentation
+   */
+  public boolean check(PastRange range, PastRange.Page page, UndoView undo, long erasedTo) {
     Map<Bytes, MvccKeyValue> expected = new TreeMap<>();
     KeyRange keys =
         page.next().isEmpty() ? range.keys() : new KeyRange(range.keys().from(), page.next());
@@ -42,6 +67,7 @@ public final class UndoModel {
             "undo has %s at revision %d, the model %s".formatted(pair, range.revision(), then));
       }
       if (pair.valueBytes() == Retired.LOST
+          && !mayBeLost(then, erasedTo)
           && (then.lease() == 0 || then.lease() != pair.kv().lease())) {
         expected.put(then.key(), then);
       }

@@ -131,7 +131,7 @@ public final class SimDisk implements AutoCloseable {
     }
     try (Stream<Path> files = assertDoesNotThrow(() -> Files.walk(store))) {
       long used = files.filter(Files::isRegularFile).mapToLong(it -> it.toFile().length()).sum();
-      return new Volume(sizeBytes, Math.max(0, sizeBytes - used));
+      return new Volume(sizeBytes, Math.max(0, sizeBytes - used - Tampering.replacedBytes(store)));
     }
   }
 

@@ -91,6 +91,9 @@ public final class SimNode extends SimMachine {
   private long checkedCommit;
   private long lastProposal;
   private long clockErrorMillis;
+  // How many defragmentations are running, and the revision up to which the others have erased.
+  private int defragmenting;
+  private long erasedTo;
 
   /** Starts a member whose flags name {@code members}. */
   public SimNode(
@@ -224,7 +227,8 @@ public final class SimNode extends SimMachine {
   }
 
   private void checkUndo(PastRange range, PastRange.Page page, UndoView undo) {
-    boolean isExact = world.invariants().model().undo().check(range, page, undo);
+    long erased = defragmenting > 0 ? Long.MAX_VALUE : erasedTo;
+    boolean isExact = world.invariants().model().undo().check(range, page, undo, erased);
     world.stats().count(isExact ? SimFault.EXACT_UNDO : SimFault.INEXACT_UNDO);
   }
 
@@ -275,6 +279,18 @@ public final class SimNode extends SimMachine {
     super.kill();
     core = null;
     awaited.clear();
+    endDefragmentations(defragmenting);
+  }
+
+  /** Defragments the member, from a task of its process. */
+  public CompletionStage<?> defragment() {
+    defragmenting++;
+    return node.maintenance().defragment().whenComplete((_, _) -> endDefragmentations(1));
+  }
+
+  private void endDefragmentations(int count) {
+    defragmenting -= count;
+    erasedTo = count == 0 ? erasedTo : world.invariants().model().compacted();
   }
 
   /** Crashes the member, and gives it an empty disk. */

@@ -62,7 +62,7 @@ class CompressedRowsTest extends LmdbFixture {
         assertThat(requireNonNull(view.newest(KEY)).kv().value().stored())
             .isEqualTo(value.stored());
         assertThat(requireNonNull(view.sizeOf(FIRST)).valueBytes()).isEqualTo(bytes);
-        assertThat(view.valueStart(FIRST, 8).startsWith(value.bytes().slice(0, 8))).isTrue();
+        assertThat(view.storedValueStartsWith(FIRST, value.stored().slice(0, 8))).isFalse();
         assertThat(requireNonNull(rows.nextHead()).valueBytes()).isEqualTo(bytes);
         int encoded = rows.row().kv().encodeInPieces().stream().mapToInt(Bytes::size).sum();
         assertThat(rows.encodedBytesMax()).isBetween(encoded, encoded + 30);

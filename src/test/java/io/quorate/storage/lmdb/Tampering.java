@@ -164,6 +164,15 @@ public final class Tampering {
     }
   }
 
+  /** The size of the replaced files of {@code store}, which are deleted but still open. */
+  public static long replacedBytes(Path store) {
+    return LmdbGeneration.OPEN.stream()
+        .filter(generation -> generation.dir().startsWith(store))
+        .filter(generation -> !Files.exists(generation.file()))
+        .mapToLong(LmdbGeneration::fileBytes)
+        .sum();
+  }
+
   /** Changes the digest, as if an entry had had another effect than on the other members. */
   public static void changeDigest(Path store) throws IOException {
     try (LmdbStore disk = new LmdbStore(store, LmdbDisk.MAP_BYTES)) {

@@ -5,7 +5,7 @@ import static io.quorate.tools.values.CompressedObjects.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.storage.values.Secrets;
+import io.quorate.storage.values.ObjectKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -23,7 +23,7 @@ class CompressedObjectTest {
       assertThat(ObjectFields.of(stored).text("kind")).isEqualTo("Secret");
       assertThat(Values.decode(stored)).isEqualTo(Values.decode(SECRET));
       assertThat(Values.decode(stored, Format.HEX).text()).contains("00 6b 38 73");
-      assertThat(Secrets.isSecret(Bytes.EMPTY, stored)).isTrue();
+      assertThat(ObjectKind.of(stored).isSecret()).isTrue();
     }
   }
 

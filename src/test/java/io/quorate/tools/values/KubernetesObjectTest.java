@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.quorate.base.Bytes;
-import io.quorate.storage.values.Secrets;
+import io.quorate.storage.values.ObjectKind;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -73,9 +73,9 @@ class KubernetesObjectTest {
   void knowsASecretInEveryFormatAndWhenItIsDamaged() {
     Bytes secret = stored("v1", "Secret", message(2, message(1, "password", 2, "x")));
     assertThat(Values.decode(secret).description()).isEqualTo("Kubernetes v1 Secret");
-    assertThat(Secrets.isSecret(Bytes.EMPTY, secret)).isTrue();
-    assertThat(Secrets.isSecret(Bytes.EMPTY, secret.slice(0, secret.size() - 1))).isTrue();
-    assertThat(Secrets.isSecret(Bytes.EMPTY, stored("v1", "ConfigMap", message()))).isFalse();
+    assertThat(ObjectKind.of(secret).isSecret()).isTrue();
+    assertThat(ObjectKind.of(secret.slice(0, secret.size() - 1)).isSecret()).isTrue();
+    assertThat(ObjectKind.of(stored("v1", "ConfigMap", message())).isSecret()).isFalse();
   }
 
   @Test

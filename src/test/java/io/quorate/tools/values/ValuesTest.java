@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.Bytes;
-import io.quorate.storage.values.Secrets;
+import io.quorate.storage.values.ObjectKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -129,10 +129,10 @@ class ValuesTest {
   @Test
   void knowsASecretInJson() {
     Bytes secret = Bytes.utf8("{\"data\":{},\"kind\":\"Secret\",\"apiVersion\":\"v1\"}");
-    assertThat(Secrets.isSecret(Bytes.EMPTY, secret)).isTrue();
+    assertThat(ObjectKind.of(secret).isSecret()).isTrue();
     assertThat(
-            Secrets.isSecret(
-                Bytes.EMPTY, Bytes.utf8("{\"apiVersion\":\"v1\",\"ref\":{\"kind\":\"Secret\"}}")))
+            ObjectKind.of(Bytes.utf8("{\"apiVersion\":\"v1\",\"ref\":{\"kind\":\"Secret\"}}"))
+                .isSecret())
         .isFalse();
   }
 

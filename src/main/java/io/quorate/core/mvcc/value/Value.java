@@ -4,6 +4,7 @@ import com.github.luben.zstd.Zstd;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
+import io.quorate.base.Encryption;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -63,10 +64,13 @@ public final class Value {
     var _ = of(Bytes.wrap(new byte[PLAIN_BYTES_MAX + 1])).compressed().bytes();
   }
 
-  /** This value in compressed form, unless it is small or does not shrink. */
+  /**
+   * This value in compressed form, unless it is small or does not shrink. Ciphertext of
+   * kube-apiserver is never compressed, so that its stored bytes show how it is encrypted.
+   */
   public Value compressed() {
     int size = size();
-    if (isCompressed || size <= PLAIN_BYTES_MAX) {
+    if (isCompressed || size <= PLAIN_BYTES_MAX || stored.startsWith(Encryption.MAGIC)) {
       return this;
     }
     int bound = (int) Zstd.compressBound(size);

@@ -43,6 +43,9 @@ public final class DefragCommand implements Callable<Integer> {
       err.println(
           "defragmented %s: %s before, %s after"
               .formatted(dataDir, HumanBytes.of(sizes.before()), HumanBytes.of(sizes.after())));
+      if (sizes.erasedValues() > 0) {
+        err.println("values erased from the undo history: " + sizes.erasedValues());
+      }
       return 0;
     } catch (DataDirException | IOException e) {
       throw new CommandException(

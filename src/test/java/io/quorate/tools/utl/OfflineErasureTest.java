@@ -1,0 +1,95 @@
+package io.quorate.tools.utl;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.client.Client;
+import io.quorate.server.ReleasedData;
+import io.quorate.server.TestMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The defragmentation of a stopped member leaves a compacted secret in no file, or fails. */
+@Tag("slow")
+class OfflineErasureTest extends UtlFixture {
+  private static final String SECRET = "k4Jq8ZpT2vXw";
+
+  private static void forget(TestMember member, boolean waits) {
+    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      for (String value : List.of(SECRET, SECRET, SECRET, "rotated")) {
+        client.put("key", value).toCompletableFuture().join();
+      }
+      client.compact(5, waits).toCompletableFuture().join();
+    }
+  }
+
+  private List<Path> filesWithSecret() throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(dir)) {
+      for (Path file : all.filter(Files::isRegularFile).toList()) {
+        if (Files.readString(file, ISO_8859_1).contains(SECRET)) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+
+  @Test
+  void erasesTheLog() throws Exception {
+    TestMember member = TestMember.start(dir, "--data-dir=" + dir);
+    try (member) {
+      forget(member, true);
+    }
+    assertThat(filesWithSecret()).anyMatch(file -> file.toString().endsWith(".log"));
+    assertThat(run("defrag", "--data-dir=" + dir)).as(err.toString()).isZero();
+    assertThat(err.toString()).endsWith("values erased from the undo history: 3\n");
+    assertThat(filesWithSecret()).isEmpty();
+    try (TestMember again = member.startAgain(dir, "--data-dir=" + dir);
+        Client client = Client.at("127.0.0.1:" + again.clients()).open()) {
+      assertThat(client.put("other", "v").toCompletableFuture().join().revision()).isEqualTo(6);
+    }
+  }
+
+  @Test
+  void failsDuringACompaction() throws Exception {
+    try (TestMember member =
+        TestMember.start(
+            dir,
+            "--data-dir=" + dir,
+            "--compaction-batch-limit=1",
+            "--compaction-sleep-interval=1h")) {
+      forget(member, false);
+    }
+    assertThat(run("defrag", "--data-dir=" + dir)).isOne();
+    assertThat(err.toString()).contains("is defragmented, but still has deleted values");
+    assertThat(dir.resolve("member/store/gen-2")).exists();
+  }
+
+  @Test
+  void keepsTheEntriesThatTheStoreLacks(@TempDir Path other) throws Exception {
+    Path untouched = other.resolve("untouched");
+    List<String> hashes = new ArrayList<>();
+    for (Path data : List.of(dir, untouched)) {
+      ReleasedData.F7FD05D.unzip("killed.zip", Files.createDirectories(data));
+      if (data.equals(dir)) {
+        assertThat(run("defrag", "--data-dir=" + dir)).as(err.toString()).isZero();
+        assertThat(dir.resolve("member/journal/00000000000000000001.log")).doesNotExist();
+        assertThat(run("hashkv", data.toString())).isZero();
+        assertThat(err.toString()).contains("later writes are omitted");
+      }
+      Path exported = other.resolve(hashes.size() + ".db");
+      assertThat(run("export", data.toString(), exported.toString())).as(err.toString()).isZero();
+      assertThat(run("hashkv", exported.toString())).isZero();
+      hashes.add(out.toString());
+    }
+    assertThat(hashes.getFirst()).isEqualTo(hashes.getLast());
+  }
+}
