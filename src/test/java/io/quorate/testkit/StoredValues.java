@@ -10,7 +10,8 @@ public final class StoredValues {
   /** An object in JSON. As in a custom resource, the fields are sorted. */
   public static Bytes json(String kind, String text) {
     return Bytes.utf8(
-        "{\"apiVersion\":\"v1\",\"data\":{\"text\":\"%s\"},\"kind\":\"%s\",\"metadata\":{\"name\":\"a\"}}"
+        "{'apiVersion':'v1','data':{'text':'%s'},'kind':'%s','metadata':{'name':'a'}}"
+            .replace('\'', '"')
             .formatted(text, kind));
   }
 

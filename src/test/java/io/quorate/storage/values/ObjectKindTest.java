@@ -38,7 +38,8 @@ class ObjectKindTest {
   @ValueSource(
       strings = {
         "{" + POD,
-        "{'metadata':{'labels':{'kind':'Secret'},'kind':'Secret','name':'a'},'kind':'Pod','apiVersion':'v1'}",
+        "{'metadata':{'labels':{'kind':'Secret'},'kind':'Secret','name':'a'},"
+            + "'kind':'Pod','apiVersion':'v1'}",
         "{'a':[{'kind':'Secret'},1,null],'b':{'metadata':{}},'c':1," + POD,
         "{'kind':'Pod','apiVersion':'v1','metadata':{'name':'a', the rest is not read"
       })
