@@ -126,7 +126,7 @@ class CatchUpTest extends SimulatedCluster {
 
   @Test
   void theErasureOfTheLogWaitsForACheckpointOfAnyDuration() {
-    bootstrap(1);
+    bootstrap(3);
     Node node = leader();
     put(node, "a", "1");
     CompletableFuture<Long> written = new CompletableFuture<>();
