@@ -59,7 +59,8 @@ final class ServerStreamCall extends StreamingCall {
     handle(message)
         .thenAcceptAsync(response -> send(response, onStopped), dispatcher)
         .exceptionally(failure -> {
-          fail(failure);
+          // A member that stops may have ended its streams before this one could begin.
+          fail(materializer.isShutdown() ? EtcdError.STOPPED.exception() : failure);
           onStopped.run();
           return null;
         });

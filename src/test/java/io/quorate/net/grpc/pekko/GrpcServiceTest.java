@@ -266,6 +266,25 @@ class GrpcServiceTest {
   }
 
   @Test
+  void aStreamThatBeginsDuringAStopIsNoInternalError() throws Exception {
+    Materializer stopped = Materializer.createMaterializer(KIT.system());
+    stopped.shutdown();
+    FakeResponseStream out = new FakeResponseStream();
+    new ServerStreamCall(
+            new HandledMethod(
+                "/" + WATCH, each -> HealthHandlerFactory.create(new Endless(), KIT.system())),
+            stopped,
+            KIT.system().classicSystem().dispatchers().defaultGlobalDispatcher(),
+            RequestContext.of(WATCH, Map.of()),
+            out)
+        .onMessage(new byte[0]);
+    await().until(() -> out.status() != null);
+    // A stream that never began does not stop either.
+    OPEN_STREAMS.decrementAndGet();
+    assertThat(String.valueOf(out.status())).contains("etcdserver: server stopped");
+  }
+
+  @Test
   void aBurstOfRequestsIsAnsweredInOrder() throws Exception {
     TestCall stream = TestCall.stream(channel, KEEP_ALIVE).read(Integer.MAX_VALUE);
     List<Long> ids = LongStream.range(10, 5000).boxed().toList();
