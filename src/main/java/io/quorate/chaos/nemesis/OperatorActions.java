@@ -111,6 +111,12 @@ final class OperatorActions {
   private static String defragment(FaultContext context, MemberEndpoint member) throws IOException {
     try (Client client = clientOf(context, member)) {
       await(client.maintenance().defragment());
+    } catch (IOException e) {
+      // A member that still lags from the last fault fails only after it has replaced its store.
+      if (!(e.getCause() instanceof ClientException.Refused refused
+          && refused.code() == EtcdError.Code.FAILED_PRECONDITION)) {
+        throw e;
+      }
     }
     return member.name() + " defragmented";
   }

@@ -52,7 +52,9 @@ const compact = (revision) => ask({
 const defragment = ({ id }) => ask({
   title: `Defragment ${nameOf(id)}?`,
   text: html`<p>The member rewrites its database to release unused space. This may take minutes,
-    during which its clients may have to wait.</p>`,
+    during which its clients may have to wait.</p>
+    <p>Compacted values can no longer be undone afterwards, except for encrypted values and
+    Kubernetes objects other than Secrets.</p>`,
   action: 'Defragment', path: 'defragment', body: { member: id },
 });
 
