@@ -9,11 +9,11 @@ inputs:
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: 25
-    - uses: actions/setup-go@v6
+    - uses: actions/setup-go@v7
       with:
         go-version-file: compat/etcd/go.mod
         cache: false
@@ -21,7 +21,7 @@ runs:
       with:
         init-shell: none
     # The caches of the setup actions do not reach root's home.
-    - uses: actions/cache@v5
+    - uses: actions/cache@v6
       with:
         path: ${{ runner.temp }}/cache
         key: ci-run-${{ inputs.arguments || 'gate' }}-${{ hashFiles('pom.xml', 'compat/*/go.sum') }}
@@ -46,7 +46,7 @@ runs:
         sudo rm -rf "$RUNNER_TEMP/cache/.m2/repository/io/quorate"
         sudo chown -R "$(id -u)" "$RUNNER_TEMP/cache"
     - if: failure()
-      uses: actions/upload-artifact@v6
+      uses: actions/upload-artifact@v7
       with:
         name: reports-${{ inputs.arguments || 'gate' }}
         path: |
