@@ -1,7 +1,7 @@
 # shellcheck shell=sh disable=SC2154
 # Compiles a checkout or installs its client, and trains the CDS archives of any installation.
 # bin/quorate sources this file, which uses its variables and its functions say, die, add, add_first,
-# find_java and prepare.
+# find_java, prepare and are_trained.
 
 lock_wait_seconds=900
 downloads_per_message=100
@@ -151,8 +151,6 @@ train() {
   # flags are not in jvm.options, since users keep older copies, and a later JDK may drop them.
   add_first -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions \
     -XX:-AOTAdapterCaching -XX:-AOTStubCaching
-  # Members often run as another user, who must be able to read the archive, but not to change it.
-  umask 022
   mkdir -p "$part" 2> /dev/null || die "cannot write to $dist/archive"
   add "-Dquorate.train=$part" "-Dquorate.train.members=$members"
   run_in_training "-XX:AOTCacheOutput=$part/classes"
@@ -166,8 +164,23 @@ train() {
   return $trained
 }
 
+# Removes the archives of other jars, and records which jars the next ones belong to.
+stamp_jars() {
+  set --
+  for jar in "$dist/quorate.jar" "$dist"/lib/*.jar "$dist"/lib/s3/*.jar; do
+    [ ! -f "$jar" ] || set -- "$@" "$jar"
+  done
+  ! are_trained "$@" || return 0
+  { rm -rf "$dist"/archive/*.aot "$dist"/archive/.jars-* && mkdir -p "$stamps"; } 2> /dev/null \
+    || die "cannot write to $dist/archive"
+  for jar; do touch -r "$jar" "$stamps/${jar##*/}" || die "cannot write to $stamps"; done
+}
+
 train_all() {
   say "training the CDS archives, which shorten later starts; this takes a minute or two"
+  # Members often run as another user, who must be able to read the archives, but not to change them.
+  umask 022
+  stamp_jars
   prepare serve
   # The member that ctl trains with.
   members="$class_path:$dist/lib/signed/*"

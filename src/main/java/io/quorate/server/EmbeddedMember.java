@@ -115,6 +115,7 @@ public final class EmbeddedMember {
       throws StartException {
     boolean started = false;
     try {
+      CollectorCheck.check();
       EmbeddedMember embedded =
           new EmbeddedMember(
               new MemberStarter.Request(

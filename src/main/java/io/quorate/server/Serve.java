@@ -152,6 +152,7 @@ public final class Serve {
         logging, new LogOutputs.Destinations(context.out(), context.err(), context.workingDir()));
     given.log();
     LOG.atInfo().addKeyValue("args", Secrets.hide(args)).log("running");
+    CollectorCheck.check();
     Config application = ApplicationConf.load();
     ServerConfig config = resolver.resolve();
     Config overrides = NodeFlags.withLocalAddress(config, application);

@@ -21,7 +21,7 @@ public final class Version {
   private Version() {}
 
   /** What {@code --version} prints. */
-  static String text() {
+  public static String text() {
     return TEXT;
   }
 

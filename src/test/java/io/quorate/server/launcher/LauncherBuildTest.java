@@ -1,9 +1,10 @@
-package io.quorate.server;
+package io.quorate.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.server.Version;
 import io.quorate.testkit.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,7 +53,7 @@ class LauncherBuildTest extends LauncherTree {
   void makeCheckout() throws IOException {
     Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
     script(tools.resolve("mvn"), FAKE_MAVEN);
-    env = Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "25").toString());
+    env = Map.of("PATH", tools + ":" + PATH, "QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
   }
 
   private List<String> files(String folder) throws IOException {
@@ -63,8 +64,8 @@ class LauncherBuildTest extends LauncherTree {
     await()
         .ignoreExceptions()
         .until(() ->
-            files("target/dist/archive")
-                .equals(List.of("25+1-G1GC.aot", "25+1-ctl.aot", "25+1-utl.aot")));
+            archives()
+                .equals(List.of("25.0.3+1-G1GC.aot", "25.0.3+1-ctl.aot", "25.0.3+1-utl.aot")));
   }
 
   @Test
@@ -119,7 +120,7 @@ class LauncherBuildTest extends LauncherTree {
     Files.writeString(home.resolve("target/.lock/pid"), dead.pid() + "\n");
     assertThat(run(env, launcher.toString(), "build").exitCode()).isZero();
     assertThat(files("target")).containsExactly("build.log", "dist");
-    assertThat(files("target/dist/archive")).hasSize(3);
+    assertThat(archives()).hasSize(3);
   }
 
   @Test
@@ -248,7 +249,7 @@ class LauncherBuildTest extends LauncherTree {
     Run run = run(user, launcher.toString(), "archive");
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.err()).endsWith("wrote no archive; starts are slower without it\n");
-    assertThat(files("target/dist/archive")).isEmpty();
+    assertThat(archives()).isEmpty();
     assertThat(Files.readString(temp.resolve("seen")))
         .contains("-Dquorate.train=")
         .doesNotContain("ETCD_NAME", "-Down", "-Dquorate.conf");

@@ -1,9 +1,9 @@
-package io.quorate.server;
+package io.quorate.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
-import io.quorate.testkit.Folders;
+import io.quorate.server.Version;
 import io.quorate.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void execsTheServerUnderItsOwnPid() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk 25", "25.0.1");
+    Path jdk = jdk("jdk 25", "25.0.4");
     Process process =
         start(
             Map.of("QUORATE_JAVA", jdk.toString()),
@@ -51,7 +51,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void linkCalledEtcdServes() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "25");
+    Path jdk = jdk("jdk", "25.0.3");
     Path link = Files.createSymbolicLink(tools.resolve("hop"), launcher);
     Files.createSymbolicLink(tools.resolve("etcd"), link.getFileName());
     Map<String, String> env =
@@ -60,14 +60,14 @@ class LauncherTest extends LauncherTree {
         .endsWith("io.quorate.server.Main\n--name\nx\n");
     Files.copy(Path.of("pom.xml"), home.resolve("pom.xml"));
     assertThat(run(env, tools.resolve("etcd").toString(), "--version").out())
-        .startsWith("etcd Version: 3.7.4\n");
+        .startsWith("etcd Version: 3.7.5\n");
   }
 
   @Test
   void linkCalledEtcdctlRunsCtl() throws Exception {
     makeJar();
     Path etcdctl = Files.createSymbolicLink(tools.resolve("etcdctl"), launcher);
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     String dist = home.toRealPath() + "/target/dist/";
     String own = "-cp\n" + dist + "quorate.jar";
     assertThat(run(env, etcdctl.toString(), "get", "a b", "--keys-only").out())
@@ -86,7 +86,7 @@ class LauncherTest extends LauncherTree {
     makeJar();
     Path etcdutl = Files.createSymbolicLink(tools.resolve("etcdutl"), launcher);
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
     assertThat(run(env, etcdutl.toString(), "--data-dir", "a b", "snapshot").out())
         .contains("\n-Da=b\n-Dc=d\n-cp\n")
         .endsWith("io.quorate.tools.utl.UtlMain\n--data-dir\na b\nsnapshot\n");
@@ -105,7 +105,7 @@ class LauncherTest extends LauncherTree {
   @EnabledOnOs(value = OS.LINUX, disabledReason = "needs a /bin/sh that keeps its name")
   void processOfALinkToItIsCalledEtcd() throws Exception {
     makeJar();
-    Path java = jdk("jdk", "25").resolve("bin/java");
+    Path java = jdk("jdk", "25.0.3").resolve("bin/java");
     Files.delete(java);
     // A shell that complains about the flags of Java begins with its own name.
     Files.createSymbolicLink(java, Path.of("/bin/sh"));
@@ -146,15 +146,15 @@ class LauncherTest extends LauncherTree {
   void prefersJavaHomeUnlessItIsTooOld() throws Exception {
     makeJar();
     String path = jdk("jdk99", "99") + "/bin:" + PATH;
-    for (String version : List.of("25.0.1", "24.0.2")) {
+    for (String version : List.of("25.0.4", "24.0.2")) {
       String javaHome = jdk("home" + version, version).toString();
       run(Map.of("PATH", path, "JAVA_HOME", javaHome), launcher.toString(), "archive");
     }
-    assertThat(Folders.names(home.resolve("target/dist/archive")))
+    assertThat(archives())
         .containsExactly(
-            "25.0.1+1-G1GC.aot",
-            "25.0.1+1-ctl.aot",
-            "25.0.1+1-utl.aot",
+            "25.0.4+1-G1GC.aot",
+            "25.0.4+1-ctl.aot",
+            "25.0.4+1-utl.aot",
             "99+1-G1GC.aot",
             "99+1-ctl.aot",
             "99+1-utl.aot");
@@ -197,7 +197,7 @@ class LauncherTest extends LauncherTree {
                 + temp.resolve("jdk8").toRealPath()
                 + "; install Java 25 or newer\n");
     Path wrapper = temp.resolve("wrappers/java");
-    script(wrapper, "#!/bin/sh\necho '    java.home = " + jdk("jdk 25", "25.0.1") + "' >&2\n");
+    script(wrapper, "#!/bin/sh\necho '    java.home = " + jdk("jdk 25", "25.0.4") + "' >&2\n");
     Run wrapped =
         run(Map.of("PATH", wrapper.getParent() + ":" + path), launcher.toString(), "serve");
     assertThat(wrapped.err()).isEmpty();
@@ -207,7 +207,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void runsFromAnUnpackedArchive() throws Exception {
     Files.writeString(home.resolve("quorate.jar"), "jar");
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     assertThat(run(env, launcher.toString(), "serve").out())
         .contains("\nCLASSPATH=" + home.toRealPath() + "/quorate.jar\n");
   }
@@ -230,7 +230,7 @@ class LauncherTest extends LauncherTree {
     for (String jar : jars.split(" ")) {
       classPath.append(':').append(dist.resolve("lib/" + jar + ".jar"));
     }
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     Run run = run(env, launcher.toString(), command, "a b", "", "*");
     assertThat(run.err()).isEmpty();
     assertThat(run.out())
@@ -264,7 +264,10 @@ class LauncherTest extends LauncherTree {
         StandardCopyOption.REPLACE_EXISTING);
     realJavaTakesTheFlags(command);
     assertThat(
-            run(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), launcher.toString(), command)
+            run(
+                    Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString()),
+                    launcher.toString(),
+                    command)
                 .out()
                 .lines())
         .contains("--enable-native-access=ALL-UNNAMED");
@@ -273,7 +276,7 @@ class LauncherTest extends LauncherTree {
   @Test
   void namesTheSettingThatForbidsExecutableMemory() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "25");
+    Path jdk = jdk("jdk", "25.0.3");
     String refusal =
         "Failed to mark memory page as executable - check if grsecurity/PaX is enabled";
     script(jdk.resolve("bin/java"), "#!/bin/sh\necho '" + refusal + "'; exit 1");

@@ -1,4 +1,4 @@
-package io.quorate.server;
+package io.quorate.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,7 +18,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Map<String, String> env =
         Map.of(
-            "QUORATE_JAVA", jdk("jdk", "25").toString(),
+            "QUORATE_JAVA", jdk("jdk", "25.0.3").toString(),
             "QUORATE_HEAP", "1g",
             "QUORATE_GC", "SerialGC",
             "QUORATE_JAVA_OPTS", "-Da=b -Dc=d");
@@ -50,7 +50,7 @@ class LauncherSettingsTest extends LauncherTree {
         -XX:+UseZGC
         -Xmx2g\
         """);
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
         .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
@@ -68,7 +68,7 @@ class LauncherSettingsTest extends LauncherTree {
   void aLargerMaximumDoesNotMakeG1GrowSooner(String heap, int ratio, int percent) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", heap);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_HEAP", heap);
     assertThat(flags(env, "serve"))
         .filteredOn(flag -> !flag.startsWith("-XX:CompileCommand="))
         .startsWith(
@@ -88,7 +88,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Path conf = temp.resolve("other conf");
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_CONF", conf.toString());
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_CONF", conf.toString());
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(
             new Run(1, "", "quorate: the configuration directory " + conf + " is missing\n"));
@@ -104,7 +104,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Path file = home.toRealPath().resolve("conf/jvm.options");
     Files.writeString(file, section + "\n" + line + "\n");
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     String why = "\" is not a flag in a section such as [serve]\n";
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(new Run(1, "", "quorate: " + file + ": \"" + line + why));
@@ -122,7 +122,7 @@ class LauncherSettingsTest extends LauncherTree {
   @Test
   void initialHeapIsAtMostTheMaximumHeap() throws Exception {
     makeJar();
-    String java = jdk("jdk", "25").toString();
+    String java = jdk("jdk", "25.0.3").toString();
     String initial = "-XX:InitialHeapSize=64m";
     Map<String, String> starts =
         Map.of(
@@ -149,7 +149,8 @@ class LauncherSettingsTest extends LauncherTree {
   @CsvSource({"LANG, C", "LC_ALL, POSIX", "LC_CTYPE, de_DE.ISO-8859-1"})
   void javaRunsInALocaleOfUtf8(String variable, String locale) throws Exception {
     makeJar();
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), variable, locale);
+    Map<String, String> env =
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), variable, locale);
     for (String verb : List.of("serve", "ctl", "utl")) {
       assertThat(run(env, launcher.toString(), verb).out().lines()).contains("LC_ALL=C.UTF-8");
     }
@@ -162,7 +163,7 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     Files.writeString(launcher, Files.readString(launcher).replace("/usr/lib/locale", "locales"));
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "LANG", "xx_XX.UTF-8");
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "LANG", "xx_XX.UTF-8");
     assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=");
     Files.createDirectories(temp.resolve("locales/C.utf8"));
     assertThat(run(env, launcher.toString(), "utl").out().lines()).contains("LC_ALL=C.UTF-8");
@@ -173,7 +174,7 @@ class LauncherSettingsTest extends LauncherTree {
   void heapTakesTheUnitsOfKubernetes(String given, String flag) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", given);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_HEAP", given);
     for (String verb : List.of("serve", "ctl", "utl")) {
       assertThat(run(env, launcher.toString(), verb).out().lines()).contains("-Xmx" + flag);
     }
@@ -184,7 +185,7 @@ class LauncherSettingsTest extends LauncherTree {
   void wrongHeapIsOneLineThatNamesTheVariable(String given) throws Exception {
     makeJar();
     Map<String, String> env =
-        Map.of("QUORATE_JAVA", jdk("jdk", "25").toString(), "QUORATE_HEAP", given);
+        Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_HEAP", given);
     String why = ", but must be a whole number with a unit, such as 512m or 2Gi\n";
     assertThat(run(env, launcher.toString(), "serve"))
         .isEqualTo(new Run(1, "", "quorate: QUORATE_HEAP is " + given + why));
@@ -273,7 +274,7 @@ class LauncherSettingsTest extends LauncherTree {
   @ValueSource(strings = {"chaos", "bench"})
   void toolsThatStartMembersGetThePathOfTheLauncher(String verb) throws Exception {
     makeJar();
-    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), verb))
+    assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString()), verb))
         .contains("-Dquorate.launcher=" + launcher.toRealPath());
   }
 
@@ -294,7 +295,7 @@ class LauncherSettingsTest extends LauncherTree {
   private List<String> flagsWith(String... options) throws Exception {
     makeJar();
     Files.writeString(home.resolve("conf/jvm.options"), "[serve]\n" + String.join("\n", options));
-    return flags(Map.of("QUORATE_JAVA", jdk("jdk", "25").toString()), "serve");
+    return flags(Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString()), "serve");
   }
 
   @ParameterizedTest
@@ -310,7 +311,7 @@ class LauncherSettingsTest extends LauncherTree {
       })
   void flagsForOtherProgramsDoNotReachJava(String foreign) throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "25");
+    Path jdk = jdk("jdk", "25.0.3");
     script(jdk.resolve("bin/java"), "#!/bin/sh\necho \"$JAVA_TOOL_OPTIONS\"\n");
     String agent = "-javaagent:a.jar -Da=\"it's -Xb\" ";
     String limit = "-XX:ActiveProcessorCount=2";
@@ -322,7 +323,7 @@ class LauncherSettingsTest extends LauncherTree {
   @Test
   void foreignFlagsThatJavaAcceptsStay() throws Exception {
     makeJar();
-    Path jdk = jdk("jdk", "25");
+    Path jdk = jdk("jdk", "25.0.3");
     script(
         jdk.resolve("bin/java"),
         """
@@ -351,7 +352,7 @@ class LauncherSettingsTest extends LauncherTree {
     for (Map.Entry<String, String> file : files.entrySet()) {
       script(temp.resolve("cgroup").resolve(file.getKey()), file.getValue());
     }
-    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25").toString());
+    Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     return run(env, launcher.toString(), "serve").out().lines().toList();
   }
 
@@ -370,7 +371,7 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of(
             "QUORATE_JAVA",
-            jdk("jdk", "25").toString(),
+            jdk("jdk", "25.0.3").toString(),
             "QUORATE_HEAP",
             heap,
             "JAVA_TOOL_OPTIONS",

@@ -1,8 +1,9 @@
-package io.quorate.server;
+package io.quorate.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.testkit.Folders;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,13 @@ abstract class LauncherTree {
   void makeJar() throws IOException {
     Files.createDirectories(home.resolve("target/dist"));
     Files.writeString(home.resolve("target/dist/quorate.jar"), "jar");
+  }
+
+  /** The names in the directory of the archives, except for the record of their jars. */
+  List<String> archives() throws IOException {
+    return Folders.names(home.resolve("target/dist/archive")).stream()
+        .filter(name -> !name.startsWith(".jars-"))
+        .toList();
   }
 
   static void script(Path path, String text) throws IOException {

@@ -1,7 +1,8 @@
-package io.quorate.server;
+package io.quorate.server.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.server.Version;
 import io.quorate.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
