@@ -19,7 +19,7 @@
 
   <properties>
     <!-- The version of etcd whose API Quorate implements. bin/build.sh reads both versions here. -->
-    <etcd.version>3.7.4</etcd.version>
+    <etcd.version>3.7.5</etcd.version>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -34,8 +34,8 @@
     <protobuf.version>4.37.1</protobuf.version>
     <grpc.version>1.86.0</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <zstd-jni.version>1.6.0-1</zstd-jni.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <logback.version>1.6.10</logback.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jackson.version>3.3.1</jackson.version>
@@ -44,10 +44,10 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <bcrypt.version>7.2.1</bcrypt.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -57,11 +57,11 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <blockhound.version>1.0.18.RELEASE</blockhound.version>
+    <blockhound.version>1.0.19.RELEASE</blockhound.version>
     <lincheck.version>3.7</lincheck.version>
     <archunit.version>1.5.1</archunit.version>
     <reactive.streams.version>1.0.4</reactive.streams.version>
-    <playwright.version>1.64.0</playwright.version>
+    <playwright.version>1.66.1</playwright.version>
     <errorprone.version>2.54.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
@@ -448,7 +448,7 @@
       <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
-        <version>5.1.12</version>
+        <version>5.1.14</version>
         <configuration>
           <protoc>${protobuf.version}</protoc>
           <sourceDirectories>
@@ -922,7 +922,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.8.0</version>
+        <version>3.8.1</version>
         <executions>
           <!-- Members that tests start load their classes from it, as those of users do. -->
           <execution>

@@ -3,5 +3,5 @@ kind: ClusterConfiguration
 etcd:
   local:
     imageRepository: registry.example/quorate
-    imageTag: 3.7.4-quorate.X.Y.Z
+    imageTag: 3.7.5-quorate.X.Y.Z
     extraEnvs: [{name: QUORATE_HEAP, value: 512m}]   # optional

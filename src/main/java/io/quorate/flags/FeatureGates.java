@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The feature gates of etcd 3.7.4. Only {@code SetMemberLocalAddr} has an effect. What the others
+ * The feature gates of etcd 3.7.5. Only {@code SetMemberLocalAddr} has an effect. What the others
  * enable is always on, such as the checks for corruption, or concerns a part that Quorate does not
  * have.
  */

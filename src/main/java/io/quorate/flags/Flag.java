@@ -23,7 +23,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All flags of etcd 3.7.4 and the additional ones of Quorate, each with its type, default and help,
+ * All flags of etcd 3.7.5 and the additional ones of Quorate, each with its type, default and help,
  * in the order of {@code --help}. {@code DATA_DIR} declares {@code --data-dir}.
  */
 public enum Flag {

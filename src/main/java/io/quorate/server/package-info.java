@@ -4,7 +4,7 @@
  * programs use only {@link io.quorate.server.EmbeddedMember}, a member without its own process.
  *
  * <p>A supervisor of etcd can supervise this process: flags, defaults, texts and exit codes equal
- * those of etcd 3.7.4 wherever both do the same thing.
+ * those of etcd 3.7.5 wherever both do the same thing.
  */
 @NullMarked
 package io.quorate.server;

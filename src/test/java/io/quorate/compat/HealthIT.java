@@ -177,7 +177,7 @@ class HealthIT {
     assertThat(answers.get("GET /version"))
         .isEqualTo(
             "200 | application/json | - | - | "
-                + "{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\","
+                + "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\","
                 + "\"storage\":\"3.7.0\"} | 62");
   }
 

@@ -39,7 +39,7 @@ class PeerHttpTest {
   @Test
   void namesVersionsAndMembers() throws Exception {
     assertThat(get("/version").body())
-        .isEqualTo("{\"etcdserver\":\"3.7.4\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+        .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
     HttpResponse<String> members = get("/members");
     assertThat(members.headers().firstValue("content-type")).contains("application/json");
     assertThat(members.headers().firstValue("x-etcd-cluster-id").orElseThrow())

@@ -1,6 +1,5 @@
 package io.quorate.platform.files;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,17 +21,17 @@ public final class LockLocation {
    * may be one in memory with a link to the data file, which is needed only until both files are
    * open.
    */
-  public static <T> T open(Path dataFile, Function<File, T> open) {
+  public static <T> T open(Path dataFile, Function<Path, T> open) {
     Path dir = dataFile.toAbsolutePath().resolveSibling("");
     Path memory = Volume.copiesOnWrite(dir) ? Volume.memoryOrTemporary(LOCK_BYTES_MAX) : dir;
     if (memory.equals(dir) || !Files.isWritable(memory)) {
-      return open.apply(dir.toFile());
+      return open.apply(dir);
     }
     try {
       Path links = Files.createTempDirectory(memory, "quorate-lock-");
       try {
         Files.createSymbolicLink(links.resolve(dataFile.getFileName()), dataFile.toAbsolutePath());
-        return open.apply(links.toFile());
+        return open.apply(links);
       } finally {
         FileTrees.tryDelete(links);
       }

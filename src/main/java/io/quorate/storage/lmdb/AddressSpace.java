@@ -50,7 +50,7 @@ final class AddressSpace {
         env.close();
         break;
       } catch (LmdbNativeException e) {
-        boolean limited = e.getResultCode() == ENOMEM || e.getResultCode() == EAGAIN;
+        boolean limited = e.resultCode() == ENOMEM || e.resultCode() == EAGAIN;
         if (!limited || largest / 2 < MAP_BYTES_MIN) {
           throw e;
         }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import jnr.ffi.Pointer;
 import org.lmdbjava.BufferProxy;
 import org.lmdbjava.ByteBufferProxy;
+import org.lmdbjava.DbiFlagSet;
 
 /**
  * Chooses how LMDB's memory is exposed as buffers. The fast way points one buffer at each row in
@@ -63,13 +64,27 @@ final class BufferProxies {
     }
 
     @Override
-    protected Comparator<ByteBuffer> getSignedComparator() {
-      return Comparator.naturalOrder();
+    public Comparator<ByteBuffer> getComparator(DbiFlagSet flags) {
+      return RowSorter.UNSIGNED;
     }
 
     @Override
-    protected Comparator<ByteBuffer> getUnsignedComparator() {
-      return RowSorter.UNSIGNED;
+    protected boolean containsPrefix(ByteBuffer buffer, ByteBuffer prefix) {
+      int difference = buffer.mismatch(prefix);
+      return difference < 0 || difference == prefix.remaining();
+    }
+
+    // The base class is not annotated; null means that no key follows all with the prefix.
+    @SuppressWarnings("NullAway")
+    @Override
+    protected ByteBuffer prefixSuccessor(ByteBuffer prefix) {
+      byte[] bytes = getBytes(prefix);
+      for (int last = bytes.length - 1; last >= 0; last--) {
+        if (++bytes[last] != 0) {
+          return ByteBuffer.allocateDirect(last + 1).put(bytes, 0, last + 1).flip();
+        }
+      }
+      return null;
     }
 
     @Override

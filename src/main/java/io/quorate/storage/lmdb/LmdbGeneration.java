@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.Dbi;
+import org.lmdbjava.DbiFlagSet;
 import org.lmdbjava.Env;
 import org.lmdbjava.EnvFlags;
 import org.lmdbjava.EnvInfo;
@@ -148,7 +149,7 @@ final class LmdbGeneration {
         confirm(GenerationDirs.dataFile(dir));
       }
       env.readerCheck();
-      this.tables = env.openDbi(txn, (byte[]) null, null, false);
+      this.tables = env.dbiBuilder().unnamed().nativeComparator().txn(txn).open();
       this.keys = openDbi(txn, "keys");
       this.revs = openDbi(txn, REVS);
       this.longKeys = openDbi(txn, "long");
@@ -174,13 +175,12 @@ final class LmdbGeneration {
           file.toFile().length(),
           size -> {
             Env.Builder<ByteBuffer> env =
-                Env.create(BufferProxies.proxy())
-                    .setMapSize(size)
-                    .setMaxDbs(4)
-                    .setMaxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS);
-            return isReadOnly
-                ? env.open(dir.toFile(), flags)
-                : LockLocation.open(file, at -> env.open(at, flags));
+                Env.builder(BufferProxies.proxy())
+                    .mapSize(size)
+                    .maxDbs(4)
+                    .maxReaders(READERS_MAX + SNAPSHOTS_MAX + SPARE_READERS)
+                    .flags(flags);
+            return isReadOnly ? env.open(dir) : LockLocation.open(file, env::open);
           });
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
@@ -247,7 +247,7 @@ final class LmdbGeneration {
 
   /** Calls a full disk by its name. */
   private RuntimeException named(LmdbNativeException e) {
-    int error = e.getResultCode();
+    int error = e.resultCode();
     boolean full =
         DiskFullException.isErrorNumber(error)
             || (error == EIO && Volume.of(dir).freeBytes() < FULL_BYTES_MAX);
@@ -285,9 +285,8 @@ final class LmdbGeneration {
 
   private Dbi<ByteBuffer> openDbi(Txn<ByteBuffer> txn, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
-    return txn.isReadOnly()
-        ? env.openDbi(txn, bytes, null, false)
-        : env.openDbi(txn, bytes, null, false, MDB_CREATE);
+    DbiFlagSet flags = txn.isReadOnly() ? DbiFlagSet.empty() : MDB_CREATE;
+    return env.dbiBuilder().name(bytes).nativeComparator().flags(flags).txn(txn).open();
   }
 
   Path dir() {

@@ -85,9 +85,9 @@ public final class SnapshotPages implements AutoCloseable {
     boolean newest = false;
     try {
       ByteBuffer block = file.read(0);
-      int page = (int) (transaction.getId() & 1);
+      int page = (int) (transaction.id() & 1);
       // The next commit writes the other meta page, and the one after that would write this one.
-      newest = generation.env().info().lastTransactionId == transaction.getId();
+      newest = generation.env().info().lastTransactionId == transaction.id();
       if (!newest) {
         return null;
       }

@@ -154,10 +154,17 @@ public final class StoreCopy implements AutoCloseable {
     }
   }
 
+  /** LMDB requires that cursors end before their transaction. Does nothing the second time. */
+  private void endSnapshot() {
+    endTable();
+    revisionsAhead.close();
+    snapshot.close();
+  }
+
   /** Copies rows of later commits; returns whether to go on. */
   private boolean catchUp() {
     // Lets the store reuse the pages of the copied commit.
-    snapshot.close();
+    endSnapshot();
     source.retain();
     try (LmdbView view = source.view()) {
       return writer.copyNewRows(view, STEP_BYTES) && --catchUpStepsLeft > 0;
@@ -186,9 +193,7 @@ public final class StoreCopy implements AutoCloseable {
       return;
     }
     open = false;
-    endTable();
-    revisionsAhead.close();
-    snapshot.close();
+    endSnapshot();
     source.release();
     target.release();
     if (!complete) {

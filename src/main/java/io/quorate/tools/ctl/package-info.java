@@ -1,5 +1,5 @@
 /**
- * The command line {@code quorate ctl}, a drop-in for {@code etcdctl} 3.7.4. It needs only the
+ * The command line {@code quorate ctl}, a drop-in for {@code etcdctl} 3.7.5. It needs only the
  * client, and loads few classes, since most runs are one short request.
  */
 @NullMarked

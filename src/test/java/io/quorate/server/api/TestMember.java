@@ -64,7 +64,7 @@ public final class TestMember implements AutoCloseable {
                 node,
                 new EtcdServices.Logins(tokens, TestLogins.passwords(), false),
                 new HealthService(),
-                "3.7.4",
+                "3.7.5",
                 128,
                 1 << 20,
                 GrpcLimits.defaults(),

@@ -22,10 +22,11 @@ class BufferProxiesTest {
   @TempDir Path dir;
 
   private Env<ByteBuffer> open() {
-    return Env.create(new BufferProxies.JniBufferProxy())
-        .setMapSize(1 << 20)
-        .setMaxDbs(1)
-        .open(dir.toFile());
+    return Env.builder(new BufferProxies.JniBufferProxy()).mapSize(1 << 20).maxDbs(1).open(dir);
+  }
+
+  private static Dbi<ByteBuffer> table(Env<ByteBuffer> env) {
+    return env.dbiBuilder().name("t").nativeComparator().flags(DbiFlags.MDB_CREATE).open();
   }
 
   private static ByteBuffer bytes(String text) {
@@ -45,7 +46,7 @@ class BufferProxiesTest {
   @Test
   void jniBuffersShowWhatIsWritten() {
     try (Env<ByteBuffer> env = open()) {
-      Dbi<ByteBuffer> dbi = env.openDbi("t", DbiFlags.MDB_CREATE);
+      Dbi<ByteBuffer> dbi = table(env);
       dbi.put(bytes("b"), bytes("two"));
       dbi.put(bytes("a"), bytes("one"));
       dbi.put(bytes("c"), bytes(""));
@@ -68,7 +69,7 @@ class BufferProxiesTest {
   @Test
   void writesFromThePositionOfABuffer() {
     try (Env<ByteBuffer> env = open()) {
-      Dbi<ByteBuffer> dbi = env.openDbi("t", DbiFlags.MDB_CREATE);
+      Dbi<ByteBuffer> dbi = table(env);
       dbi.put(bytes("xk").position(1), bytes("xvalue").position(1));
       try (Txn<ByteBuffer> txn = env.txnRead()) {
         assertThat(text(dbi.get(txn, bytes("k")))).isEqualTo("value");
@@ -79,8 +80,18 @@ class BufferProxiesTest {
   }
 
   @Test
+  void findsTheKeysOfAPrefix() {
+    var proxy = new BufferProxies.JniBufferProxy();
+    assertThat(proxy.containsPrefix(bytes("ab"), bytes("a"))).isTrue();
+    assertThat(proxy.containsPrefix(bytes("a"), bytes("a"))).isTrue();
+    assertThat(proxy.containsPrefix(bytes("a"), bytes("ab"))).isFalse();
+    assertThat(proxy.prefixSuccessor(ByteBuffer.wrap(new byte[] {'a', -1}))).isEqualTo(bytes("b"));
+    assertThat(proxy.prefixSuccessor(ByteBuffer.wrap(new byte[] {-1}))).isNull();
+  }
+
+  @Test
   void comparesAsLmdbDoes() {
-    var order = new BufferProxies.JniBufferProxy().getUnsignedComparator();
+    var order = new BufferProxies.JniBufferProxy().getComparator();
     assertThat(order.compare(bytes("a"), bytes("b"))).isNegative();
     assertThat(order.compare(bytes("a"), bytes("ab"))).isNegative();
     assertThat(order.compare(bytes("a"), bytes("a"))).isZero();

@@ -174,8 +174,12 @@ class SnapshotFileTest {
   void aStoreOfAnotherProgramIsRefused() throws IOException {
     Path foreign = Files.createDirectory(dir.resolve("foreign"));
     try (org.lmdbjava.Env<ByteBuffer> env =
-        org.lmdbjava.Env.create().setMapSize(1 << 20).setMaxDbs(1).open(foreign.toFile())) {
-      env.openDbi("theirs", org.lmdbjava.DbiFlags.MDB_CREATE);
+        org.lmdbjava.Env.builder().mapSize(1 << 20).maxDbs(1).open(foreign)) {
+      env.dbiBuilder()
+          .name("theirs")
+          .nativeComparator()
+          .flags(org.lmdbjava.DbiFlags.MDB_CREATE)
+          .open();
     }
     Path sealed =
         SnapshotFixtures.withDigest(

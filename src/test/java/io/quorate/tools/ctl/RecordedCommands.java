@@ -93,7 +93,7 @@ final class RecordedCommands {
 
   static void write(List<Recorded> commands) throws IOException {
     StringBuilder text =
-        new StringBuilder("Commands of etcdctl 3.7.4 with their output; CtlTest compares ours.\n");
+        new StringBuilder("Commands of etcdctl 3.7.5 with their output; CtlTest compares ours.\n");
     for (Recorded command : commands) {
       text.append("\n$ ").append(command.line()).append('\n');
       command.answer().forEach(line -> text.append(line).append('\n'));

@@ -129,7 +129,7 @@ class UtlMainTest extends UtlFixture {
   @Test
   void printsTheVersionAsEtcdutl() {
     assertThat(run("version")).isZero();
-    assertThat(out.toString()).isEqualTo("etcdutl version: 3.7.4\nAPI version: 3.7\n");
+    assertThat(out.toString()).isEqualTo("etcdutl version: 3.7.5\nAPI version: 3.7\n");
   }
 
   @Test

@@ -7,6 +7,6 @@ public final class OpensTable {
   private OpensTable() {}
 
   static Object table() {
-    return Env.create();
+    return Env.builder();
   }
 }
