@@ -41,6 +41,11 @@ public final class Heap {
     return scaled(STEPS_BYTES) + queue(QUEUES_BYTES);
   }
 
+  /** The part for the copies that reads make of large values: half of the collector's quarter. */
+  public static long copiesBytes() {
+    return sharedBytes(MAX_BYTES) / 6;
+  }
+
   /** The bound of a step or a cache: {@code fullBytes}, or less in a heap below 256 MiB. */
   public static long scaled(long fullBytes) {
     return scaled(fullBytes, MAX_BYTES);

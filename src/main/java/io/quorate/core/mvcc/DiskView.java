@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,12 @@ public interface DiskView extends AutoCloseable {
     return found.stream().findFirst();
   }
 
+  /**
+   * Until this view is closed, it tells {@code listener} the plain size of each value before it
+   * copies the value to the heap. The listener may wait, or throw to end the read.
+   */
+  default void beforeEachValue(IntConsumer listener) {}
+
   @Override
   void close();
 
@@ -217,7 +224,7 @@ public interface DiskView extends AutoCloseable {
       return next();
     }
 
-    /** At least the size of what {@link MvccKeyValue#writeTo} writes for this row, in bytes. */
+    /** At least the size of {@link MvccKeyValue#encodeInPieces} for this row, in bytes. */
     default int encodedBytesMax() {
       return row().kv().encodeInPieces().stream().mapToInt(Bytes::size).sum();
     }

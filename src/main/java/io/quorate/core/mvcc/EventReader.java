@@ -89,6 +89,10 @@ public final class EventReader {
           if (!filter.test(row.kv())) {
             return true;
           }
+          if (bytes[0] >= bytesMax && !events.isEmpty()) {
+            next.add(row.revision());
+            return false;
+          }
           MvccKeyValue kv = row.isTombstone() ? row.kv() : view.withValue(row);
           Event event = new Event(kv, withPrevious ? previous(view, row) : null);
           bytes[0] += event.heapBytes();

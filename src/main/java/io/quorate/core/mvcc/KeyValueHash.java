@@ -124,8 +124,7 @@ public record KeyValueHash(int hash, long compactRevision, long revision) {
       if (row.isTombstone()) {
         out.put('t');
       }
-      row.kv().writeTo(out);
-      out.addTo(crc);
+      row.kv().addTo(crc, out);
     }
 
     private boolean isHashed(StoreView view, RevisionRow row) {

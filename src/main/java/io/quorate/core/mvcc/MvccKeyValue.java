@@ -5,6 +5,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.value.Value;
 import java.util.List;
+import java.util.zip.Checksum;
 
 /**
  * One key at one revision, as etcd's {@code mvccpb.KeyValue}. A tombstone has only {@code key} and
@@ -56,13 +57,19 @@ public record MvccKeyValue(
         : new MvccKeyValue(key, createRevision, modRevision, version, other, lease);
   }
 
-  /** Writes this as etcd does, as a message {@code mvccpb.KeyValue}. */
-  public void writeTo(ByteWriter out) {
-    writeHead(out);
-    putNumber(out.putRaw(value.bytes()), 0x30, lease);
+  /**
+   * Adds {@code head} and then {@link #encodeInPieces} to {@code checksum}. Overwrites the head.
+   */
+  void addTo(Checksum checksum, ByteWriter head) {
+    writeHead(head);
+    head.addTo(checksum);
+    checksum.update(value.bytes().unsafeArray());
+    head.clear();
+    putNumber(head, 0x30, lease);
+    head.addTo(checksum);
   }
 
-  /** What {@link #writeTo} writes, without a copy of the value. */
+  /** This as etcd stores it, as a message {@code mvccpb.KeyValue}, without a copy of the value. */
   public List<Bytes> encodeInPieces() {
     ByteWriter out = new ByteWriter(64 + key.size());
     writeHead(out);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class StoreView {
   private final MemtableView memtables;
   private final DiskView disk;
   private final Runnable monitor;
+  private final IntConsumer beforeValue;
   private int passedRows;
   private @Nullable CompactedDeletions deletions;
   private @Nullable Shortcuts shortcuts;
@@ -39,6 +41,16 @@ public final class StoreView {
    * end them.
    */
   public StoreView(MemtableView memtables, DiskView disk, Runnable monitor) {
+    this(memtables, disk, monitor, _ -> {});
+  }
+
+  /**
+   * The same with a listener for the values that a read may go on to copy or to decompress. It gets
+   * those of the disk only if that has it too, see {@link DiskView#beforeEachValue}.
+   */
+  public StoreView(
+      MemtableView memtables, DiskView disk, Runnable monitor, IntConsumer beforeValue) {
+    this.beforeValue = beforeValue;
     this.memtables = memtables;
     this.disk = disk;
     this.monitor = monitor;
@@ -48,6 +60,11 @@ public final class StoreView {
     if (++passedRows % MONITOR_ROWS == 0) {
       monitor.run();
     }
+  }
+
+  private RevisionRow announced(RevisionRow row) {
+    beforeValue.accept(row.kv().value().size());
+    return row;
   }
 
   /** How many rows the reads of this view have passed. It may overflow. */
@@ -68,7 +85,7 @@ public final class StoreView {
   /** The newest row of {@code key}, perhaps a tombstone; null when there is none. */
   @Nullable RevisionRow newest(Bytes key) {
     RevisionRow row = memtables.newest(key);
-    return row != null ? row : disk.newest(key);
+    return row != null ? announced(row) : disk.newest(key);
   }
 
   /** The live row of {@code key} at {@code revision}, or null. */
@@ -87,7 +104,7 @@ public final class StoreView {
   /** The row of a revision, or null when it does not exist or was compacted. */
   public @Nullable RevisionRow at(Revision revision) {
     RevisionRow row = memtables.at(revision);
-    return row != null ? row : disk.at(revision);
+    return row != null ? announced(row) : disk.at(revision);
   }
 
   /** The newest row of the same key below the revision of {@code row}, perhaps a tombstone. */
@@ -200,7 +217,7 @@ public final class StoreView {
           if (inMemory != null && !row.revision().isBefore(inMemory)) {
             break;
           }
-          if (!visitor.test(row)) {
+          if (!visitor.test(announced(row))) {
             return;
           }
         }
@@ -209,7 +226,7 @@ public final class StoreView {
     for (var rows : List.of(memtables.immutableByRevision(), memtables.activeByRevision())) {
       for (int i = rows.firstAtOrAbove(from); i < rows.size(); i++) {
         passRow();
-        if (!visitor.test(rows.get(i))) {
+        if (!visitor.test(announced(rows.get(i)))) {
           return;
         }
       }
@@ -389,7 +406,7 @@ public final class StoreView {
         RevisionRow found =
             memory != null && isFirst(memory) ? takeMemory(memory) : takeDisk(withValues);
         if (found != null) {
-          row = found;
+          row = withValues ? announced(found) : found;
           return true;
         }
       }

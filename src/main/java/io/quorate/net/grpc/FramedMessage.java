@@ -7,6 +7,8 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
 import io.quorate.net.http.BodyPart;
 import io.quorate.net.http.StreamMemory;
+import io.quorate.platform.heap.HeapClaim;
+import io.quorate.platform.heap.HeapHolder;
 import io.quorate.platform.heap.SharedClaim;
 import java.io.IOException;
 import java.util.Arrays;
@@ -102,6 +104,24 @@ public final class FramedMessage implements BodyPart {
     array[2] = (byte) (size >>> 16);
     array[3] = (byte) (size >>> 8);
     array[4] = (byte) size;
+  }
+
+  /**
+   * Offers this to {@code out} in exchange for the {@code reservation} of its producer, so that no
+   * other client takes the room in between.
+   */
+  public void offerReserved(ResponseStream out, HeapHolder holder, HeapClaim reservation) {
+    if (claim != null) {
+      claim.acquire(holder);
+    }
+    reservation.set(0);
+    try {
+      out.offer(this);
+    } finally {
+      if (claim != null) {
+        claim.release();
+      }
+    }
   }
 
   /** Reserves memory for it in a stream. A large one counts once for all streams that send it. */

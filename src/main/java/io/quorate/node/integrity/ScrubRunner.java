@@ -6,6 +6,7 @@ import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.node.members.PeerRequest;
 import io.quorate.node.threads.MemberThreads;
+import io.quorate.platform.heap.CopyBudget;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.MetricsSource;
 import io.quorate.platform.metrics.MetricsText;
@@ -92,7 +93,9 @@ final class ScrubRunner implements MetricsSource {
     return CompletableFuture.supplyAsync(
         () -> {
           DigestReply answer;
-          try (DiskView view = disk.openView()) {
+          try (CopyBudget.Room room = CopyBudget.OF_PROCESS.open();
+              DiskView view = disk.openView()) {
+            view.beforeEachValue(room::fit);
             answer = scrub.answer(view, checkpointOf(view), question);
           }
           if (answer == null) {
@@ -153,7 +156,9 @@ final class ScrubRunner implements MetricsSource {
   private CompletionStage<Void> step() {
     long begin = threads.clock().nanoTime();
     Scrub.StepRequest question;
-    try (DiskView view = disk.openView()) {
+    try (CopyBudget.Room room = CopyBudget.OF_PROCESS.open();
+        DiskView view = disk.openView()) {
+      view.beforeEachValue(room::fit);
       question = scrub.read(view, checkpointOf(view));
     } catch (RuntimeException e) {
       // The store was closed, or replaced by a snapshot.

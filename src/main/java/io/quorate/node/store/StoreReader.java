@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.threads.RelayPool;
+import io.quorate.platform.heap.CopyBudget;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
@@ -16,14 +17,17 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the newest applied state: it joins the memtables with a view of the disk of the same epoch.
  * Any thread. A read must be short or work in slices, since an open view pins pages of the disk.
+ *
+ * <p>While its view is open, a read has room in the {@link CopyBudget} for the value at hand. So it
+ * must decompress and encode large values in the view, and reserve what it keeps of them.
  */
 public final class StoreReader {
   /** How often a read checks whether the store has been replaced, which takes milliseconds. */
@@ -39,6 +43,20 @@ public final class StoreReader {
     OutlivedException() {
       super(null, null, false, false);
     }
+  }
+
+  /** Ends a read that may not wait for room. */
+  private static final class NoRoomException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    NoRoomException() {
+      super(null, null, false, false);
+    }
+  }
+
+  /** Makes the view of a read. */
+  private interface Join {
+    StoreView of(MemtableView memory, DiskView view, CopyBudget.Room room);
   }
 
   private final LmdbStore disk;
@@ -125,7 +143,7 @@ public final class StoreReader {
    * damaged row, it fails with "server stopped", after which clients try another member.
    */
   public <T> T read(Function<StoreView, @Nullable T> read) {
-    return read(StoreView::new, read);
+    return read((memory, view, room) -> waiting(memory, view, room, () -> {}), read);
   }
 
   /**
@@ -136,10 +154,11 @@ public final class StoreReader {
    */
   public <T> T readRestartable(Function<StoreView, @Nullable T> read) {
     try {
-      return read((memory, view) -> new StoreView(memory, view, monitor(memory.epoch())), read);
+      return read(
+          (memory, view, room) -> waiting(memory, view, room, monitor(memory.epoch())), read);
     } catch (OutlivedException outlived) {
       try (ReaderBudget.Claim claim = budget.open(() -> {})) {
-        return read((memory, view) -> checkpointIn(view, claim::check), read);
+        return read((_, view, room) -> waiting(checkpointIn(view), view, room, claim::check), read);
       }
     }
   }
@@ -152,14 +171,39 @@ public final class StoreReader {
     };
   }
 
-  private static StoreView checkpointIn(DiskView view, Runnable monitor) {
+  private static MemtableView checkpointIn(DiskView view) {
     StoreMeta meta = Objects.requireNonNull(MetaRows.stateOf(view), "no checkpoint").meta();
-    return new StoreView(
-        new KvStore(meta.revision(), meta.compacted(), 0).memtables(), view, monitor);
+    return new KvStore(meta.revision(), meta.compacted(), 0).memtables();
   }
 
-  private <T> T read(
-      BiFunction<MemtableView, DiskView, StoreView> join, Function<StoreView, @Nullable T> read) {
+  /** A view that waits for room, and leaves it to others at intervals. */
+  private static StoreView waiting(
+      MemtableView memory, DiskView view, CopyBudget.Room room, Runnable monitor) {
+    Runnable atIntervals =
+        () -> {
+          room.release();
+          monitor.run();
+        };
+    return listening(memory, view, atIntervals, room::fit);
+  }
+
+  private static StoreView impatient(MemtableView memory, DiskView view, CopyBudget.Room room) {
+    IntConsumer fit =
+        valueBytes -> {
+          if (!room.tryFit(valueBytes)) {
+            throw new NoRoomException();
+          }
+        };
+    return listening(memory, view, () -> {}, fit);
+  }
+
+  private static StoreView listening(
+      MemtableView memory, DiskView view, Runnable monitor, IntConsumer beforeValue) {
+    view.beforeEachValue(beforeValue);
+    return new StoreView(memory, view, monitor, beforeValue);
+  }
+
+  private <T> T read(Join join, Function<StoreView, @Nullable T> read) {
     while (true) {
       T result = tryRead(join, read);
       if (result != null) {
@@ -170,15 +214,18 @@ public final class StoreReader {
   }
 
   /**
-   * Like {@link #read}, but null while the store is being replaced. For threads that must not wait,
-   * since the replacement may need them.
+   * Like {@link #read}, but null while the store is being replaced, or a large value finds no room.
+   * For threads that must not wait, since the replacement may need them.
    */
   public <T> @Nullable T tryRead(Function<StoreView, @Nullable T> read) {
-    return tryRead(StoreView::new, read);
+    try {
+      return tryRead(StoreReader::impatient, read);
+    } catch (NoRoomException noRoom) {
+      return null;
+    }
   }
 
-  private <T> @Nullable T tryRead(
-      BiFunction<MemtableView, DiskView, StoreView> join, Function<StoreView, @Nullable T> read) {
+  private <T> @Nullable T tryRead(Join join, Function<StoreView, @Nullable T> read) {
     RelayPool.releaseUrgent();
     while (true) {
       int replacements = replacementsDone.get();
@@ -186,11 +233,12 @@ public final class StoreReader {
         return null;
       }
       MemtableView memory = recent;
-      try (DiskView view = disk.openView()) {
+      try (CopyBudget.Room room = CopyBudget.OF_PROCESS.open();
+          DiskView view = disk.openView()) {
         // Within one epoch the memtables contain everything that the disk lacks. In another epoch
         // the view may be newer than the memtables, or lack rows that these have dropped.
         if (replacementsBegun.get() == replacements && recent.epoch() == memory.epoch()) {
-          return read.apply(join.apply(memory, view));
+          return read.apply(join.of(memory, view, room));
         }
       } catch (CorruptStoreException e) {
         onCorruption.accept(e);

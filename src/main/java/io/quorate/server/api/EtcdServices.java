@@ -163,7 +163,8 @@ public final class EtcdServices {
         node.readAccess(),
         node,
         (context, keys) -> authenticator.access(context).read(keys),
-        limits.requestBytesMax());
+        limits.requestBytesMax(),
+        node.threads()::schedule);
   }
 
   private static GrpcService<Lease> lease(

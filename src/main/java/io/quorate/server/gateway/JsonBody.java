@@ -1,6 +1,8 @@
 package io.quorate.server.gateway;
 
 import com.google.protobuf.CodedInputStream;
+import io.quorate.base.EtcdError;
+import io.quorate.base.Heap;
 import io.quorate.net.grpc.EncodedMessage;
 import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * document, so a line is sent as one part, as far as the heap account has room for it. The head of
  * a stream waits for the first text, since the call may be refused instead.
  *
- * <p>A call that fails within a document resets the response.
+ * <p>A call that fails within a document resets the response. So does a field for which the heap
+ * account has no room.
  */
 final class JsonBody implements ResponseBody {
   /** About how much text is printed at once. */
@@ -41,6 +44,8 @@ final class JsonBody implements ResponseBody {
   private final HeapClaim lineClaim;
   // The bytes that were taken from the call, and not yet passed to the printer.
   private ByteBuffer taken = ByteBuffer.allocate(0);
+  // Their memory if they were joined from several parts, for one large field.
+  private final HeapClaim joinedClaim;
   // The printer of the message that has begun, and how much of that message it has yet to get.
   private @Nullable MessagePrinter printer;
   private int missingBytes;
@@ -56,6 +61,7 @@ final class JsonBody implements ResponseBody {
     this.messages = messages;
     this.memory = memory;
     this.lineClaim = memory.holder().claim(HeapUse.RESPONSES);
+    this.joinedClaim = memory.holder().claim(HeapUse.RESPONSES);
   }
 
   @Override
@@ -125,6 +131,9 @@ final class JsonBody implements ResponseBody {
       return current.take();
     }
     fields = null;
+    if (!taken.hasRemaining()) {
+      joinedClaim.set(0);
+    }
     memory.release(usedBytes);
     usedBytes = 0;
     if (missingBytes > 0) {
@@ -166,10 +175,18 @@ final class JsonBody implements ResponseBody {
       return false;
     }
     ByteBuffer next = ByteBuffer.wrap(part.unsafeArray(), 0, part.length());
-    taken =
-        taken.hasRemaining()
-            ? ByteBuffer.allocate(taken.remaining() + part.length()).put(taken).put(next).flip()
-            : next;
+    if (!taken.hasRemaining()) {
+      taken = next;
+      return true;
+    }
+    int joinedBytes = taken.remaining() + part.length();
+    if (!joinedClaim.tryReserve(Heap.sizeOf(joinedBytes))) {
+      EtcdError refusal = EtcdError.REQUEST_TOO_MANY_REQUESTS;
+      status = new GrpcStatus(refusal.code(), refusal.text());
+      return false;
+    }
+    taken = ByteBuffer.allocate(joinedBytes).put(taken).put(next).flip();
+    joinedClaim.set(Heap.sizeOf(joinedBytes));
     return true;
   }
 
@@ -208,6 +225,7 @@ final class JsonBody implements ResponseBody {
   @Override
   public void cancel() {
     lineClaim.close();
+    joinedClaim.close();
     messages.cancel();
   }
 }

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +76,13 @@ final class LmdbView implements DiskView {
   }
 
   @Override
+  public void beforeEachValue(IntConsumer listener) {
+    codec.beforeEachValue(listener);
+  }
+
+  @Override
   public void close() {
+    codec.beforeEachValue(RowCodec.NO_LISTENER);
     txn.reset();
     generation.returnView(this);
   }

@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RowSize;
 import io.quorate.core.mvcc.value.Value;
 import java.nio.ByteBuffer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,8 @@ final class RowCodec {
   /** The largest value that is stored in {@code keys}, too, in bytes. */
   static final int VALUE_INLINE_BYTES_MAX = 512;
 
+  static final IntConsumer NO_LISTENER = _ -> {};
+
   private static final int TOMBSTONE = 1;
   private static final int HAS_VALUE = 2;
   private static final int HAS_LEASE = 4;
@@ -50,6 +53,7 @@ final class RowCodec {
   private ByteBuffer out = ByteBuffer.allocateDirect(4096);
   private int at;
   private int plainLength;
+  private IntConsumer beforeValue = NO_LISTENER;
 
   /** A codec that reads no values in pieces. */
   RowCodec() {
@@ -60,6 +64,11 @@ final class RowCodec {
 
   RowCodec(Pieces pieces) {
     this.pieces = pieces;
+  }
+
+  /** See {@link io.quorate.core.mvcc.DiskView#beforeEachValue}. */
+  void beforeEachValue(IntConsumer listener) {
+    beforeValue = listener;
   }
 
   /** Encodes {@code row} under LMDB key {@code lmdbKey}; valid until the next call. */
@@ -325,7 +334,12 @@ final class RowCodec {
     plainLength = hasPlainLength(in) ? (int) getVarLong(in) : 0;
     Value value = Value.EMPTY;
     if (withValue && (flags & (HAS_VALUE | IN_PIECES)) != 0) {
-      Bytes stored = (flags & HAS_VALUE) != 0 ? getBytes(in) : joined(in, new Revision(main, sub));
+      int storedBytes = (int) getVarLong(in);
+      beforeValue.accept(Math.max(plainLength, storedBytes));
+      Bytes stored =
+          (flags & HAS_VALUE) != 0
+              ? getBytes(in, storedBytes)
+              : joined(in, new Revision(main, sub), storedBytes);
       value = Value.ofStored(stored, plainLength > 0);
       if (!value.isIntact()) {
         throw new CorruptStoreException("the compressed value of revision " + main + " is damaged");
@@ -337,8 +351,7 @@ final class RowCodec {
         RevisionRow.previousOf(prevMain, prevSub));
   }
 
-  private Bytes joined(ByteBuffer in, Revision revision) {
-    int valueBytes = (int) getVarLong(in);
+  private Bytes joined(ByteBuffer in, Revision revision, int valueBytes) {
     int expected = in.getInt(at);
     Bytes value = pieces.read(revision, valueBytes);
     if (checksum(value) != expected) {
@@ -379,7 +392,10 @@ final class RowCodec {
   }
 
   private Bytes getBytes(ByteBuffer in) {
-    int size = (int) getVarLong(in);
+    return getBytes(in, (int) getVarLong(in));
+  }
+
+  private Bytes getBytes(ByteBuffer in, int size) {
     byte[] bytes = new byte[size];
     in.get(at, bytes);
     at += size;

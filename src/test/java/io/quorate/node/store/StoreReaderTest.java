@@ -20,7 +20,9 @@ import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteExecution;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.mvcc.WriteTxn;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.platform.files.DiskSpace;
+import io.quorate.platform.heap.CopyBudget;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,6 +52,7 @@ class StoreReaderTest {
   private static final int CHECKPOINTS = 40;
   private static final int WRITES_PER_CHECKPOINT = 5;
   private static final Bytes TOGGLE = Bytes.utf8("toggle");
+  private static final Bytes LARGE = Bytes.utf8("large");
   private static final KvOp.Range ALL = KvOp.Range.of(new KeyRange(Bytes.EMPTY, null));
 
   @TempDir Path dir;
@@ -92,6 +96,41 @@ class StoreReaderTest {
     assertThat(reader.tryRead(StoreView::revision)).isNull();
     reader.replaced(keys.memtables());
     assertThat(reader.tryRead(StoreView::revision)).isEqualTo(reader.revision());
+  }
+
+  @Test
+  void aLargeValueIsReadOnlyWithRoomForItsPlainBytes() throws Exception {
+    Value zeros = Value.of(Bytes.wrap(new byte[1 << 20])).compressed();
+    try (DiskView view = disk.openView()) {
+      write(view, List.of(new KvOp.Put(LARGE, zeros, 0, false, false, false)));
+    }
+    assertReadsNeedRoom();
+    writeAndCheckpoint();
+    assertReadsNeedRoom();
+  }
+
+  private void assertReadsNeedRoom() throws Exception {
+    List<Function<StoreView, ?>> readsOfValue =
+        List.of(
+            view -> view.get(LARGE, view.revision()),
+            view -> RangeReader.execute(view, ALL),
+            view -> KeyValueHash.of(view, view.compacted(), view.revision()));
+    for (Function<StoreView, ?> read : readsOfValue) {
+      try (CopyBudget.Room all = CopyBudget.OF_PROCESS.open()) {
+        all.fit(Integer.MAX_VALUE);
+        assertThat(readers.submit(() -> reader.tryRead(read) == null).get()).isTrue();
+        assertThat(
+                readers
+                    .submit(
+                        () -> reader.tryRead(view -> view.getWithoutValue(LARGE, view.revision())))
+                    .get())
+            .isNotNull();
+        Future<?> waiting = readers.submit(() -> reader.readRestartable(read));
+        Awaitility.await().until(() -> CopyBudget.OF_PROCESS.waiting() > 0);
+        all.release();
+        assertThat(waiting.get(WaitLimit.SECONDS, TimeUnit.SECONDS)).isNotNull();
+      }
+    }
   }
 
   @Test
@@ -190,6 +229,10 @@ class StoreReaderTest {
         next % 2 == 0
             ? new KvOp.Put(TOGGLE, Bytes.EMPTY, 0, false, false, false)
             : new KvOp.DeleteRange(KeyRange.single(TOGGLE), false));
+    write(view, ops);
+  }
+
+  private void write(DiskView view, List<KvOp> ops) {
     keys.beginBatch(view);
     WriteTxn txn = keys.beginTxn(new NoLeases(), WriteLimits.DEFAULT, kv -> {});
     new WriteExecution(txn, new KvOp.Txn(List.of(), ops, List.of()), null).proceed();

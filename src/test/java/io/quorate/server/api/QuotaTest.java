@@ -249,6 +249,27 @@ class QuotaTest {
   }
 
   @Test
+  void concurrentPutsOfZerosStayWithinTheQuota() throws Exception {
+    int valueBytes = 10_000;
+    start();
+    byte[] request =
+        PutRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("a"))
+            .setValue(ByteString.copyFrom(new byte[valueBytes]))
+            .build()
+            .toByteArray();
+    List<TestCall> calls =
+        Stream.generate(() -> TestCall.unary(channel, "etcdserverpb.KV/Put", request))
+            .limit(100)
+            .toList();
+
+    assertThat(calls.stream().map(TestCall::status))
+        .filteredOn(status -> !status.isOk())
+        .allSatisfy(QuotaTest::assertRefused);
+    assertThat(node.state().summary().countedBytes()).isLessThan(QUOTA_BYTES);
+  }
+
+  @Test
   void compactionKeepsAnAlarmThatAUserRaised() throws Exception {
     start();
     fill();

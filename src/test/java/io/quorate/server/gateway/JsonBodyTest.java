@@ -131,4 +131,30 @@ class JsonBodyTest {
     assertThat(body.pollEnd()).isNull();
     assertThat(body.isAborted()).isTrue();
   }
+
+  private static byte[] largeEvent() {
+    KeyValue.Builder pair = KeyValue.newBuilder().setValue(ByteString.copyFrom(new byte[100_000]));
+    return FramedMessage.of(
+            WatchResponse.newBuilder().addEvents(Event.newBuilder().setKv(pair)).build())
+        .unsafeArray();
+  }
+
+  @Test
+  void aFieldThatIsJoinedFromPartsCountsUntilItIsPrinted() {
+    HeapHolder waiting = HeapHolder.unlimited();
+    HeapHolder complete = HeapHolder.unlimited();
+    texts(body(Arrays.copyOf(largeEvent(), 90_000), 10_000, waiting));
+    texts(body(largeEvent(), 10_000, complete));
+
+    assertThat(waiting.bytes(HeapUse.RESPONSES)).isGreaterThan(89_000);
+    assertThat(complete.bytes(HeapUse.RESPONSES)).isZero();
+  }
+
+  @Test
+  void resetsAStreamWithAFieldForWhichTheHeapHasNoRoom() {
+    JsonBody body = body(largeEvent(), 10_000, new HeapAccount(100_000, 0).newHolder());
+
+    assertThat(texts(body)).isEmpty();
+    assertThat(body.isAborted()).isTrue();
+  }
 }

@@ -159,7 +159,10 @@ public final class Value {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof Value that && size() == that.size() && bytes().equals(that.bytes());
+    return other instanceof Value that
+        && size() == that.size()
+        && ((isCompressed == that.isCompressed && stored.equals(that.stored))
+            || bytes().equals(that.bytes()));
   }
 
   @Override

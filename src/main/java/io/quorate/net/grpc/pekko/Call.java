@@ -14,6 +14,12 @@ public interface Call {
   /** See {@link io.quorate.net.grpc.UnaryReply#releaseRequest}. */
   default void releaseRequest() {}
 
+  /**
+   * Runs {@code action} whenever a response of a stream has been encoded, before the transport
+   * reserves its memory. Set it at most once, before the first response.
+   */
+  default void onEncoded(Runnable action) {}
+
   /** Whether the call is over: it was answered or cancelled, or its deadline has passed. */
   boolean isDone();
 

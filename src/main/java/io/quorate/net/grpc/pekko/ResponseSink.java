@@ -80,7 +80,7 @@ final class ResponseSink extends GraphStage<SinkShape<ChunkStreamPart>> {
       if (chunk.isLastChunk()) {
         call.close(Statuses.of(chunk.getTrailerHeaders()));
         completeStage();
-      } else if (out.offer(FramedMessage.raw(chunk.data().toArrayUnsafe()))) {
+      } else if (call.offer(FramedMessage.raw(chunk.data().toArrayUnsafe()))) {
         out.onWritable(0, () -> inStage.invoke(() -> tryPull(in)));
       } else {
         // The queue was empty, so it refuses only because the stream is closed.

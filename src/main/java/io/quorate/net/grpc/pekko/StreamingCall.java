@@ -1,6 +1,7 @@
 package io.quorate.net.grpc.pekko;
 
 import io.quorate.base.EtcdException;
+import io.quorate.net.grpc.FramedMessage;
 import io.quorate.net.grpc.GrpcStatus;
 import io.quorate.net.grpc.RequestContext;
 import io.quorate.net.grpc.ResponseStream;
@@ -16,6 +17,7 @@ abstract sealed class StreamingCall implements Call, StreamHandler
   private final HandledMethod method;
   private final RequestContext context;
   private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private volatile Runnable onEncoded = () -> {};
 
   StreamingCall(HandledMethod method, RequestContext context, ResponseStream out) {
     this.method = method;
@@ -26,6 +28,17 @@ abstract sealed class StreamingCall implements Call, StreamHandler
   /** Passes one request to the handler. */
   final CompletionStage<HttpResponse> handle(byte[] request) {
     return method.handle(this, request, 0, request.length);
+  }
+
+  /** Passes an encoded response to the transport; see {@link ResponseStream#offer}. */
+  final boolean offer(FramedMessage response) {
+    onEncoded.run();
+    return out.offer(response);
+  }
+
+  @Override
+  public final void onEncoded(Runnable action) {
+    onEncoded = action;
   }
 
   /** Ends the call. The status of a cancelled call is that of whoever cancelled it. */

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -20,8 +21,12 @@ public final class QuotaGuard {
   private final Supplier<CompletionStage<?>> raiseAlarm;
   private final LongPredicate hasRoomFor;
   private final BooleanSupplier disksLackSpace;
-  private final CallQueue rewrites;
-  private final AtomicLong rewritingBytes = new AtomicLong();
+  private final Executor threads;
+  private final CallQueue waiting;
+  private final AtomicLong inFlightBytes = new AtomicLong();
+
+  /** Wakes the write whose turn it is, when one in flight has ended. */
+  private volatile CompletableFuture<Void> nextEnd = CompletableFuture.completedFuture(null);
 
   /** The latest proposal of the alarm. Guarded by this. */
   private CompletableFuture<?> raising = CompletableFuture.completedFuture(null);
@@ -41,7 +46,8 @@ public final class QuotaGuard {
     this.raiseAlarm = raiseAlarm;
     this.hasRoomFor = hasRoomFor;
     this.disksLackSpace = disksLackSpace;
-    this.rewrites = new CallQueue(threads, 1);
+    this.threads = threads;
+    this.waiting = new CallQueue(threads, 1);
   }
 
   /**
@@ -70,24 +76,68 @@ public final class QuotaGuard {
   }
 
   /**
-   * Runs a {@code write} that stores up to {@code bytesMax} of existing values again, which its
-   * request does not show. A write that might not fit beside those in flight waits for its turn,
-   * and is refused only if the quota is exhausted by then.
+   * Begins a {@code write}, and counts it until it is applied. A write that might not fit beside
+   * those in flight waits for its turn, and is refused only if the quota is exhausted by then.
    *
-   * @param write completes when the write has been applied or has failed
-   * @return fails if the write was not run
+   * @param bytes what it adds to the store, in plain bytes
+   * @param bytesMax the same with existing values that it may store again, which its request does
+   *     not show
+   * @param write gets what to run when it has been applied or has failed
+   * @return {@code outcome}, unless the write is refused
    */
-  public CompletionStage<Void> rewrite(
-      Call call, long bytesMax, Supplier<CompletionStage<Void>> write) {
-    return runsBesideOthers(bytesMax, write)
-        ? STARTED
-        : rewrites.take(
-            call, () -> runsBesideOthers(bytesMax, write) ? STARTED : withRoomFor(1, write));
+  public <T> CompletionStage<T> inTurn(
+      Call call, long bytes, long bytesMax, Consumer<Runnable> write, CompletionStage<T> outcome) {
+    if (runsBesideOthers(bytesMax, write)) {
+      return outcome;
+    }
+    return waiting
+        .take(call, () -> takeTurn(call, bytes, bytesMax, write))
+        .thenCompose(_ -> outcome);
   }
 
-  private boolean runsBesideOthers(long bytesMax, Supplier<CompletionStage<Void>> write) {
-    boolean fits = hasRoomFor.test(rewritingBytes.addAndGet(bytesMax));
-    (fits ? write.get() : STARTED).whenComplete((_, _) -> rewritingBytes.addAndGet(-bytesMax));
-    return fits;
+  private CompletionStage<Void> takeTurn(
+      Call call, long bytes, long bytesMax, Consumer<Runnable> write) {
+    if (call.isDone()) {
+      throw EtcdError.CANCELED.exception();
+    }
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    nextEnd = ended;
+    if (runsBesideOthers(bytesMax, write)) {
+      return STARTED;
+    }
+    long others = inFlightBytes.get();
+    if (others > 0 && hasRoomFor.test(bytes) && !hasRoomFor.test(others + bytes)) {
+      // They may store less than they count for, so that no alarm is due.
+      return ended.thenComposeAsync(_ -> takeTurn(call, bytes, bytesMax, write), threads);
+    }
+    return withRoomFor(bytes, () -> runAlone(write));
+  }
+
+  private static CompletionStage<Void> runAlone(Consumer<Runnable> write) {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    write.accept(() -> ended.complete(null));
+    return ended;
+  }
+
+  private boolean runsBesideOthers(long bytesMax, Consumer<Runnable> write) {
+    long others;
+    do {
+      others = inFlightBytes.get();
+      if (bytesMax > 0 && !hasRoomFor.test(others + bytesMax)) {
+        return false;
+      }
+    } while (!inFlightBytes.compareAndSet(others, others + bytesMax));
+    try {
+      write.accept(() -> end(bytesMax));
+      return true;
+    } catch (RuntimeException refusal) {
+      end(bytesMax);
+      throw refusal;
+    }
+  }
+
+  private void end(long bytesMax) {
+    inFlightBytes.addAndGet(-bytesMax);
+    nextEnd.complete(null);
   }
 }

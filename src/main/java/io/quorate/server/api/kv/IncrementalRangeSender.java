@@ -148,18 +148,14 @@ final class IncrementalRangeSender {
         "pairs of %d bytes, but the first pass counted %d",
         total,
         size.pairsBytes());
-    byte[] bytes = layout.pairs(batch.pairs, batch.bytes);
-    int end = pairBytesSent + size.partBytes();
-    if (batch.pairs.size() == 1 && end < bytes.length) {
-      byte[] piece = Arrays.copyOfRange(bytes, pairBytesSent, end);
-      pairBytesSent = end;
-      return piece;
+    byte[] part = batch.piece != null ? batch.piece : layout.pairs(batch.pairs, batch.bytes);
+    pairBytesSent += part.length;
+    if (pairBytesSent < batch.bytes) {
+      return part;
     }
-    byte[] part =
-        pairBytesSent == 0 ? bytes : Arrays.copyOfRange(bytes, pairBytesSent, bytes.length);
     pairBytesSent = 0;
     sentPairs += batch.pairs.size();
-    sentPairsBytes += bytes.length;
+    sentPairsBytes += batch.bytes;
     last = batch.pairs.get(batch.pairs.size() - 1).key();
     return part;
   }
@@ -168,6 +164,8 @@ final class IncrementalRangeSender {
   private final class Batch implements RangeReader.Visitor {
     private final List<MvccKeyValue> pairs = new ArrayList<>();
     private int bytes;
+    // The next piece of a pair that takes several parts.
+    private byte @Nullable [] piece;
 
     @Override
     public boolean visit(MvccKeyValue kv) {
@@ -175,7 +173,12 @@ final class IncrementalRangeSender {
       if (!pairs.isEmpty() && bytes + more > size.partBytes()) {
         return false;
       }
-      pairs.add(kv);
+      if (more > size.partBytes()) {
+        // Only during the visit is there room for the whole pair.
+        int end = Math.min(more, pairBytesSent + size.partBytes());
+        piece = Arrays.copyOfRange(layout.pairs(List.of(kv), more), pairBytesSent, end);
+      }
+      pairs.add(piece == null ? kv : kv.withoutValue());
       bytes += more;
       // A pair that does not fit is read again for the next part, and it may resemble this one.
       return bytes + more <= size.partBytes() && sentPairs + pairs.size() < size.pairs();

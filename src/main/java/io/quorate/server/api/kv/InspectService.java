@@ -16,6 +16,7 @@ import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.PageLimits;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
+import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.AccessCheck;
@@ -29,7 +30,9 @@ import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.space.UsageScanner;
+import io.quorate.platform.heap.CopyBudget;
 import io.quorate.platform.heap.HeapClaim;
+import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.own.ChildrenRequest;
 import io.quorate.proto.own.ChildrenResponse;
@@ -61,6 +64,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -176,6 +180,7 @@ public final class InspectService implements Inspect {
           }
           return withUndo(
               view,
+              page.changes(),
               undo -> {
                 KeyHistory all =
                     PastListing.history(keys.from(), at, withValues, limits, page, undo);
@@ -209,6 +214,7 @@ public final class InspectService implements Inspect {
               ? now(responses.past(page).build())
               : withUndo(
                   view,
+                  page.pairs(),
                   undo ->
                       responses
                           .past(range.complete(page, undo))
@@ -239,6 +245,7 @@ public final class InspectService implements Inspect {
           InspectResponses responses = responses(view, Stream.empty());
           return withUndo(
               view,
+              List.of(),
               undo -> responses.deletions(DeletionPage.of(undo, keys, at, limits, withValue)));
         });
   }
@@ -325,17 +332,48 @@ public final class InspectService implements Inspect {
                 throw EtcdError.CANCELED.exception();
               }
               call.context().stages().enter(Stage.READING);
-              return access.read(read).thenCompose(this::send);
+              KvReply<T> reply = new KvReply<>(call);
+              return access
+                  .read(view -> read.apply(view).thenApply(response -> reserved(response, reply)))
+                  .thenCompose(Supplier::get);
             },
             access.readerPool());
   }
 
   private <T extends Message> CompletionStage<T> send(T response) {
-    KvReply<T> reply = new KvReply<>(call);
+    return reserved(response, new KvReply<T>(call)).get();
+  }
+
+  /** Reserves {@code response} and its encoding; returns what sends it. */
+  private static <T extends Message> Supplier<CompletionStage<T>> reserved(
+      T response, KvReply<T> reply) {
     HeapClaim reservation = reply.claim();
-    reservation.reserve(Heap.sizeOf(response.getSerializedSize()));
-    reply.send(response, reservation);
-    return reply.stage();
+    reservation.reserve(2 * Heap.sizeOf(response.getSerializedSize()));
+    return () -> {
+      reply.send(response, reservation);
+      return reply.stage();
+    };
+  }
+
+  /**
+   * {@link #withUndo(StoreView, Function)} for a read of values, which keeps {@code pairs} while it
+   * waits.
+   */
+  private <T> CompletionStage<T> withUndo(
+      StoreView view, List<SizedPair> pairs, Function<UndoView, T> rest) {
+    HeapClaim kept = call.context().holder().claim(HeapUse.RESPONSES);
+    kept.reserve(pairs.stream().mapToLong(pair -> pair.kv().heapBytes()).sum());
+    Function<UndoView, T> withRoom =
+        undo -> {
+          // A block of the history tells the size of its values only once it is inflated.
+          try (CopyBudget.Room room = CopyBudget.OF_PROCESS.open()) {
+            room.fit(Math.clamp(shared.requestBytesMax(), 0, Integer.MAX_VALUE));
+            return rest.apply(undo);
+          }
+        };
+    return now(view)
+        .thenCompose(open -> withUndo(open, withRoom))
+        .whenComplete((_, _) -> kept.close());
   }
 
   /** Completes a read after {@code view} is closed, so {@code rest} must not use that. */

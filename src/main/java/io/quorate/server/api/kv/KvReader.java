@@ -15,6 +15,7 @@ import io.quorate.net.grpc.FramedMessage;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.request.Completion;
 import io.quorate.node.request.ReadConfirmed;
+import io.quorate.platform.heap.CopyBudget;
 import io.quorate.platform.heap.HeapClaim;
 import io.quorate.proto.etcd.DeleteRangeResponse;
 import io.quorate.proto.etcd.RangeResponse;
@@ -135,17 +136,29 @@ final class KvReader {
 
   private void pointOrCount(
       KvOp.Range range, boolean inPlace, HeapClaim reservation, KvReply<RangeResponse> reply) {
-    Function<StoreView, KvOpResult.Range> read = view -> RangeReader.execute(view, range);
-    KvOpResult.Range result = inPlace ? access.tryRead(read) : access.read(read);
-    if (result == null) {
+    Function<StoreView, Runnable> read =
+        view -> prepare(RangeReader.execute(view, range), reservation, reply);
+    Runnable send = inPlace ? access.tryRead(read) : access.read(read);
+    if (send == null) {
       reservation.close();
       Read retry = newReservation -> pointOrCount(range, false, newReservation, reply);
       access.readerPool().execute(() -> execute(reply, retry));
       return;
     }
+    send.run();
+  }
+
+  /** Reserves and builds the response with at most one pair; returns what sends it. */
+  private Runnable prepare(
+      KvOpResult.Range result, HeapClaim reservation, KvReply<RangeResponse> reply) {
+    int pairBytes = result.kvs().isEmpty() ? 0 : KvResponses.pairSize(result.kvs().getFirst());
+    reservation.reserve(Heap.sizeOf(pairBytes + KvReply.OVERHEAD_BYTES));
+    if (KvReply.isTracked(pairBytes)) {
+      FramedMessage encoded = responses.encoded(result, pairBytes);
+      return () -> reply.sendLarge(encoded, reservation);
+    }
     RangeResponse message = responses.range(result);
-    reservation.reserve(Heap.sizeOf(message.getSerializedSize()));
-    reply.send(message, reservation);
+    return () -> reply.send(message, reservation);
   }
 
   /**
@@ -189,9 +202,13 @@ final class KvReader {
 
   private static void visitPairs(
       List<MvccKeyValue> kvs, long sentPairs, RangeReader.Visitor visitor) {
-    int i = (int) sentPairs;
-    while (i < kvs.size() && visitor.visit(kvs.get(i))) {
-      i++;
+    try (CopyBudget.Room room = CopyBudget.OF_PROCESS.open()) {
+      for (MvccKeyValue kv : kvs.subList((int) sentPairs, kvs.size())) {
+        room.fit(kv.value().size());
+        if (!visitor.visit(kv)) {
+          return;
+        }
+      }
     }
   }
 

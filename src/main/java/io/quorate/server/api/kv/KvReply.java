@@ -22,7 +22,7 @@ final class KvReply<T extends Message> {
   static final int UNTRACKED_BYTES_MAX = 64 * 1024;
 
   /** More than the size of a response without its pairs. */
-  private static final int OVERHEAD_BYTES = 256;
+  static final int OVERHEAD_BYTES = 256;
 
   private final Call call;
   private final CompletableFuture<T> small = new CompletableFuture<>();

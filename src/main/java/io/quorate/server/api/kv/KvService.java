@@ -122,7 +122,7 @@ public final class KvService implements KV {
     KvOp.Range range = RangeChunks.checked(KvRequests.range(request));
     return new RangeChunks(
             access(range), shared.pageCounts(), responses, range, shared.requestBytesMax())
-        .source(request.getSerializable(), call.context());
+        .source(request.getSerializable(), call);
   }
 
   /** The store, as far as the client may read it for {@code op}. */
@@ -200,22 +200,16 @@ public final class KvService implements KV {
       responder.checkRoom();
     }
     reply.enter(Stage.CONSENSUS);
-    long rewrites = QuotaCost.rewrites(op);
-    if (rewrites == 0) {
-      propose(client, op, responder, deletion == null);
-      return reply.stage();
-    }
-    return quota
-        .rewrite(
-            call,
-            rewrites * shared.requestBytesMax(),
-            () -> {
-              CompletableFuture<Void> ended = new CompletableFuture<>();
-              responder.onEnd(() -> ended.complete(null));
-              propose(client, op, responder, true);
-              return ended;
-            })
-        .thenCompose(_ -> reply.stage());
+    long bytes = QuotaCost.of(op);
+    return quota.inTurn(
+        call,
+        bytes,
+        bytes + QuotaCost.rewrites(op) * shared.requestBytesMax(),
+        onEnd -> {
+          responder.onEnd(onEnd);
+          propose(client, op, responder, deletion == null);
+        },
+        reply.stage());
   }
 
   private void propose(

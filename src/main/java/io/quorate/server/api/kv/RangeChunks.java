@@ -9,9 +9,13 @@ import io.quorate.core.mvcc.KvOpResult;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.value.Value;
 import io.quorate.net.grpc.RequestContext;
+import io.quorate.net.grpc.pekko.Call;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.config.MemoryLimits;
+import io.quorate.platform.heap.HeapClaim;
+import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import java.util.List;
@@ -33,6 +37,9 @@ final class RangeChunks {
    * on the size.
    */
   private static final int CHUNK_PAIRS_FIRST = 10;
+
+  /** A chunk exists as a message, and once more while the handler encodes that. */
+  private static final int CHUNK_COPIES = 2;
 
   private final ReadAccess access;
   private final PageCounts pageCounts;
@@ -80,14 +87,18 @@ final class RangeChunks {
   }
 
   /** The chunks. The source reads the store, so it needs a dispatcher that may block. */
-  Source<RangeStreamResponse, NotUsed> source(boolean serializable, RequestContext context) {
+  Source<RangeStreamResponse, NotUsed> source(boolean serializable, Call call) {
+    RequestContext context = call.context();
+    HeapClaim copies = context.holder().claim(HeapUse.RESPONSES);
+    call.onEncoded(() -> copies.set(0));
+    call.onDone(copies::close);
     access.metrics().rangeRead();
     Source<RangeStreamResponse, NotUsed> chunks =
         Source.unfold(
             NotUsed.notUsed(),
             unused ->
                 Optional.ofNullable(remaining)
-                    .map(range -> guardedNext(range, context))
+                    .map(range -> guardedNext(range, copies, context))
                     .map(chunk -> RangeStreamResponse.newBuilder().setRangeResponse(chunk).build())
                     .map(chunk -> Pair.create(unused, chunk)));
     // The other ways to join two sources read a chunk ahead.
@@ -99,16 +110,16 @@ final class RangeChunks {
   }
 
   /** Pekko Streams would end the process on some errors. */
-  private RangeResponse guardedNext(KvOp.Range range, RequestContext context) {
+  private RangeResponse guardedNext(KvOp.Range range, HeapClaim copies, RequestContext context) {
     try {
-      return next(range);
+      return next(range, copies);
     } catch (Error error) {
       throw context.failed(error, false);
     }
   }
 
   /** Reads a chunk. The last one also has the header, {@code more} and the count. */
-  private RangeResponse next(KvOp.Range range) {
+  private RangeResponse next(KvOp.Range range, HeapClaim copies) {
     remaining = null;
     if (range.countOnly()) {
       KvOpResult.Range counted = access.read(view -> RangeReader.execute(view, range));
@@ -116,7 +127,7 @@ final class RangeChunks {
           new KvOpResult.Range(counted.revision(), List.of(), false, counted.count()));
     }
     long limit = Math.min(chunkPairs, pairsLeft);
-    RangeReader.Chunk chunk = access.read(view -> read(view, range, limit));
+    RangeReader.Chunk chunk = access.read(view -> inflated(read(view, range, limit), copies));
     List<MvccKeyValue> kvs = chunk.kvs();
     sent += kvs.size();
     pairsLeft -= kvs.size();
@@ -146,6 +157,14 @@ final class RangeChunks {
       chunkPairs = Math.max(1, limit / 2);
     }
     return message;
+  }
+
+  /** Decompresses the values in the view, which has room for their stored form. */
+  private static RangeReader.Chunk inflated(RangeReader.Chunk chunk, HeapClaim copies) {
+    copies.reserve(CHUNK_COPIES * chunk.kvs().stream().mapToLong(MvccKeyValue::heapBytes).sum());
+    List<MvccKeyValue> plain =
+        chunk.kvs().stream().map(kv -> kv.with(Value.of(kv.value().bytes()))).toList();
+    return new RangeReader.Chunk(chunk.revision(), plain, chunk.nextKey(), chunk.restCount());
   }
 
   private RangeReader.Chunk read(StoreView view, KvOp.Range range, long limit) {

@@ -212,18 +212,18 @@ final class WatchEncoder {
     ResponseBuffer buffer = new ResponseBuffer((long) FramedMessage.PREFIX_BYTES + size);
     buffer.begin(size);
     buffer.put(head);
-    events.forEach(event -> buffer.put(encode(event, true)));
+    events.forEach(event -> buffer.put(event, event.prevKv()));
     return buffer.framed();
   }
 
   /** {@code events} as fields of a response, with their previous pairs. Any thread. */
-  static byte[] encode(List<Event> events) {
+  static FramedMessage fields(List<Event> events) {
     ResponseBuffer buffer = new ResponseBuffer(size(events));
-    events.forEach(event -> buffer.put(encode(event, true)));
-    return buffer.array;
+    events.forEach(event -> buffer.put(event, event.prevKv()));
+    return buffer.framed();
   }
 
-  /** The size of {@link #encode(List)}, in bytes. */
+  /** The size of {@link #fields}, in bytes. */
   static long size(List<Event> events) {
     return events.stream().mapToLong(event -> size(event, event.prevKv())).sum();
   }
@@ -240,24 +240,9 @@ final class WatchEncoder {
 
   private static byte[] encode(Event event, boolean previous) {
     MvccKeyValue prevKv = previous ? event.prevKv() : null;
-    int body = bodySize(event, prevKv);
-    byte[] bytes = new byte[KeyValueCodec.delimitedSize(EVENTS, body)];
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
-    try {
-      out.writeTag(EVENTS, DELIMITED);
-      out.writeUInt32NoTag(body);
-      if (event.isDelete()) {
-        out.writeEnum(1, 1);
-      }
-      KeyValueCodec.write(out, 2, event.kv());
-      if (prevKv != null) {
-        KeyValueCodec.write(out, 3, prevKv);
-      }
-      out.checkNoSpaceLeft();
-    } catch (IOException e) {
-      throw new IllegalStateException("event does not fit its computed size", e);
-    }
-    return bytes;
+    ResponseBuffer buffer = new ResponseBuffer(size(event, prevKv));
+    buffer.put(event, prevKv);
+    return buffer.array;
   }
 
   /** An array that several responses are written to. */
@@ -284,6 +269,27 @@ final class WatchEncoder {
     void put(byte[] bytes) {
       System.arraycopy(bytes, 0, array, at, bytes.length);
       at += bytes.length;
+    }
+
+    /** Writes an event as a field of a response. */
+    void put(Event event, @Nullable MvccKeyValue prevKv) {
+      int size = size(event, prevKv);
+      CodedOutputStream out = CodedOutputStream.newInstance(array, at, size);
+      try {
+        out.writeTag(EVENTS, DELIMITED);
+        out.writeUInt32NoTag(bodySize(event, prevKv));
+        if (event.isDelete()) {
+          out.writeEnum(1, 1);
+        }
+        KeyValueCodec.write(out, 2, event.kv());
+        if (prevKv != null) {
+          KeyValueCodec.write(out, 3, prevKv);
+        }
+        out.checkNoSpaceLeft();
+      } catch (IOException e) {
+        throw new IllegalStateException("event does not fit its computed size", e);
+      }
+      at += size;
     }
 
     /** Writes the watch id; protobuf omits 0. */

@@ -23,8 +23,10 @@ import io.quorate.platform.heap.HeapUse;
 import io.quorate.proto.etcd.Watch;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchRequest;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -51,6 +53,7 @@ public final class WatchService implements StreamMethod {
   private final MemberFacts facts;
   private final int requestBytesMax;
   private final WatchGuard guard;
+  private final BiConsumer<Duration, Runnable> timer;
   private final WatchEncoder encoder;
   private final AtomicLong ids = new AtomicLong();
   private final QueueBudget budget = new QueueBudget();
@@ -63,13 +66,16 @@ public final class WatchService implements StreamMethod {
    * @param access reads the events of large revisions
    * @param requestBytesMax responses of this size are fragmented if the client permits it: {@link
    *     GrpcLimits#requestBytesMax}
+   * @param timer runs a short task after a delay
    */
   public WatchService(
       ActorRef<WatchActor.Command> actor,
       ReadAccess access,
       MemberFacts facts,
       WatchGuard guard,
-      int requestBytesMax) {
+      int requestBytesMax,
+      BiConsumer<Duration, Runnable> timer) {
+    this.timer = timer;
     this.actor = actor;
     this.access = access;
     this.facts = facts;
@@ -89,7 +95,8 @@ public final class WatchService implements StreamMethod {
     state.reserve(STREAM_BYTES);
     long id = ids.incrementAndGet();
     var settings =
-        new StoredEventsSender.Settings(access.guardedBy(context.guard()), facts, requestBytesMax);
+        new StoredEventsSender.Settings(
+            access.guardedBy(context.guard()), facts, requestBytesMax, context.holder(), timer);
     WatchResponseSender sender =
         new WatchResponseSender(
             out, encoder, settings, budget.open(out::queuedBytes), hubOf(id), context);

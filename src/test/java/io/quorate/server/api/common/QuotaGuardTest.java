@@ -4,17 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.net.grpc.pekko.Call;
+import io.quorate.platform.heap.HeapHolder;
+import io.quorate.server.api.FakeCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class QuotaGuardTest {
   private final List<CompletableFuture<String>> alarms = new ArrayList<>();
+  private final List<Runnable> running = new ArrayList<>();
+  private long usedBytes;
   private final QuotaGuard quota =
-      new QuotaGuard(this::raiseAlarm, bytes -> bytes <= 100, () -> false, Runnable::run);
+      new QuotaGuard(
+          this::raiseAlarm, bytes -> usedBytes + bytes <= 100, () -> false, Runnable::run);
 
   private CompletionStage<?> raiseAlarm() {
     CompletableFuture<String> alarm = new CompletableFuture<>();
@@ -52,5 +59,46 @@ class QuotaGuardTest {
 
     assertThat(write(101)).isNotDone();
     assertThat(alarms).hasSize(2);
+  }
+
+  private CompletableFuture<String> begin(long bytes) {
+    Call call = new FakeCall(HeapHolder.unlimited());
+    return quota
+        .inTurn(call, bytes, bytes, running::add, CompletableFuture.completedFuture("begun"))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void writesInFlightCountAgainstTheQuota() {
+    List<CompletableFuture<String>> writes = Stream.generate(() -> begin(40)).limit(5).toList();
+    assertThat(running).hasSize(2);
+    assertThat(alarms).isEmpty();
+
+    usedBytes = 80;
+    List.copyOf(running).forEach(Runnable::run);
+    for (int i = 0; i < alarms.size(); i++) {
+      alarms.get(i).complete("applied");
+    }
+    assertThat(running).hasSize(2);
+    writes.subList(2, 5).forEach(QuotaGuardTest::assertNoSpace);
+  }
+
+  @Test
+  void writesThatStoreNothingRaiseNoAlarmAndReturnTheirRoom() {
+    List<CompletableFuture<String>> writes = Stream.generate(() -> begin(40)).limit(5).toList();
+    for (int i = 0; i < running.size(); i++) {
+      running.get(i).run();
+    }
+
+    assertThat(writes).allMatch(write -> write.getNow("").equals("begun"));
+    assertThat(alarms).isEmpty();
+    assertThat(begin(100)).isCompleted();
+  }
+
+  @Test
+  void aDeletionNeverWaits() {
+    usedBytes = 120;
+
+    assertThat(begin(0)).isCompleted();
   }
 }

@@ -36,7 +36,7 @@ class WatchResponseSenderTest {
         new WatchResponseSender(
             out,
             new WatchEncoder(facts, 1 << 20),
-            new StoredEventsSender.Settings(null, facts, 0),
+            new StoredEventsSender.Settings(null, facts, 0, null, null),
             new QueueBudget().open(out::queuedBytes),
             new IdleHub(),
             RequestContext.of("", Map.of()));

@@ -80,7 +80,7 @@ class WatchServiceTest {
                     failures.getAndDecrement() > 0
                         ? CompletableFuture.failedFuture(new IOException("disk is slow"))
                         : CompletableFuture.completedFuture(history.read(read))));
-    service = new WatchService(actor, NO_STORE, facts, guard, 1 << 20);
+    service = new WatchService(actor, NO_STORE, facts, guard, 1 << 20, null);
     stream = service.open(CONTEXT, out);
   }
 
@@ -198,7 +198,8 @@ class WatchServiceTest {
   void readsNoMoreRequestsThanTheActorHandles() throws Exception {
     TestProbe<WatchActor.Command> busy = kit.createTestProbe();
     stream =
-        new WatchService(busy.ref(), NO_STORE, facts, WatchGuard.NONE, 1 << 20).open(CONTEXT, out);
+        new WatchService(busy.ref(), NO_STORE, facts, WatchGuard.NONE, 1 << 20, null)
+            .open(CONTEXT, out);
     create(key("a"));
     assertThat(out.paused).isFalse();
     create(key("a".repeat(WatchService.WAITING_BYTES_MAX)));
