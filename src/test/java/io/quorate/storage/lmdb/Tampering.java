@@ -9,12 +9,16 @@ import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.statemachine.StoreMeta;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.lmdbjava.Dbi;
+import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
 /** Corrupts single rows of a store, with and without their checksums. */
@@ -159,9 +163,26 @@ public final class Tampering {
   public static void abandon(Path store) {
     for (LmdbGeneration generation : LmdbGeneration.OPEN) {
       while (generation.dir().startsWith(store) && LmdbGeneration.OPEN.contains(generation)) {
-        generation.release();
+        try {
+          generation.release();
+        } catch (Env.EnvInUseException readersAreOpen) {
+          closeDespiteReaders(generation.env());
+        }
       }
     }
+  }
+
+  /** A process that ends does not close its transactions, for which lmdbjava has no method. */
+  private static void closeDespiteReaders(Env<?> env) {
+    try {
+      Field transactions = Env.class.getDeclaredField("txnCounter");
+      Constructor<?> none = transactions.getType().getDeclaredConstructor();
+      AccessibleObject.setAccessible(new AccessibleObject[] {transactions, none}, true);
+      transactions.set(env, none.newInstance());
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("lmdbjava counts its transactions differently", e);
+    }
+    env.close();
   }
 
   /** The size of the replaced files of {@code store}, which are deleted but still open. */
