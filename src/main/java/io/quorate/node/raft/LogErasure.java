@@ -1,5 +1,6 @@
 package io.quorate.node.raft;
 
+import io.quorate.core.raft.progress.Progress;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.storage.journal.JournalRegistry;
 import io.quorate.storage.journal.SegmentedLog;
@@ -11,33 +12,26 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes the files of all entries that the log has now, as part of a defragmentation. It begins a
  * new segment at once, so that the followers have the whole copy of the store to receive these
- * entries. A follower that is silent needs a snapshot afterwards. One that is still catching up
- * keeps its entries, and the erasure fails. Nothing blocks.
+ * entries. A follower that makes no progress needs a snapshot afterwards. One that is still
+ * catching up keeps its entries, and the erasure fails. Nothing blocks.
  */
 public final class LogErasure {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
-  /** How long a follower that lacks entries must be silent before they are discarded anyway. */
-  private static final Duration SILENCE_MAX = Duration.ofSeconds(1);
-
   // Both count from the last checkpoint that was needed, which may take any time.
   private static final Duration FOLLOWER_WAIT_MAX = Duration.ofSeconds(10);
   private static final Duration WAIT_MAX = Duration.ofSeconds(30);
-
-  /** The follower {@code member} was seen catching up at {@code nanos}. */
-  private record Lag(long member, long nanos) {}
 
   private final MemberThreads threads;
   private final ActorRef<RaftCommand> raft;
   private final SegmentedLog log;
   private final CompletableFuture<SegmentedLog.Boundary> boundary;
   private final CompletableFuture<Done> done = new CompletableFuture<>();
-  private volatile @Nullable Lag lag;
+  private final FollowerWait followers = new FollowerWait();
 
   /** Ends the present segment. */
   public LogErasure(MemberThreads threads, ActorRef<RaftCommand> raft) {
@@ -46,7 +40,7 @@ public final class LogErasure {
     this.log = JournalRegistry.get(Adapter.toClassic(threads.system())).log();
     this.boundary = log.endSegment();
     // An idle member writes nothing else.
-    raft.tell(new RaftCommand.Discard(0, true, _ -> {}));
+    raft.tell(new RaftCommand.Discard(0, _ -> false));
   }
 
   /**
@@ -62,16 +56,14 @@ public final class LogErasure {
   }
 
   private void poll(Supplier<CompletionStage<Long>> checkpoint, long stored, long beginNanos) {
+    if (done.isDone()) {
+      return;
+    }
     SegmentedLog.Boundary end = boundary.getNow(null);
-    Lag last = lag;
-    boolean isLagging = last != null && !hasPassed(SILENCE_MAX, last.nanos());
     try {
       if (end != null && !log.hasFilesBefore(end)) {
         done.complete(Done.getInstance());
         return;
-      }
-      if (last != null && isLagging && hasPassed(FOLLOWER_WAIT_MAX, beginNanos)) {
-        throw new IOException("member %x needs it to catch up".formatted(last.member()));
       }
       if (hasPassed(WAIT_MAX, beginNanos)) {
         throw new IOException("its entries are not applied, or its files cannot be deleted");
@@ -83,10 +75,7 @@ public final class LogErasure {
     long index = end == null ? Long.MAX_VALUE : end.index();
     boolean isStored = stored >= index;
     raft.tell(
-        new RaftCommand.Discard(
-            isStored ? index : 0,
-            !isLagging && hasPassed(SILENCE_MAX, beginNanos),
-            member -> lag = new Lag(member, threads.clock().nanoTime())));
+        new RaftCommand.Discard(isStored ? index : 0, follower -> awaits(follower, beginNanos)));
     (isStored || end == null ? CompletableFuture.completedStage(stored) : checkpoint.get())
         .thenAccept(now -> {
           long sinceNanos = now > stored ? threads.clock().nanoTime() : beginNanos;
@@ -98,6 +87,16 @@ public final class LogErasure {
           done.completeExceptionally(failure);
           return null;
         });
+  }
+
+  private boolean awaits(Progress follower, long beginNanos) {
+    boolean isAwaited = followers.awaits(follower, threads.clock().nanoTime());
+    if (isAwaited && hasPassed(FOLLOWER_WAIT_MAX, beginNanos)) {
+      IOException reason =
+          new IOException("member %x needs it to catch up".formatted(follower.id()));
+      threads.readerPool().execute(() -> done.completeExceptionally(reason));
+    }
+    return isAwaited;
   }
 
   private boolean hasPassed(Duration time, long sinceNanos) {

@@ -118,20 +118,15 @@ final class LogRetention {
     return discarded > before;
   }
 
-  /**
-   * Gives up the entries that {@code request} names, unless a member lacks them. A member that is
-   * catching up is never overruled: it might otherwise get one snapshot after another.
-   */
+  /** Gives up the entries that {@code request} names, unless it awaits a member that lacks them. */
   void discard(RaftCommand.Discard request, long first, Collection<Progress> members) {
     long index = request.index();
-    List<Progress> lacking =
-        members.stream().filter(it -> nextFromLog(it) >= first && lastHeldBy(it) < index).toList();
-    List<Progress> catchingUp =
-        lacking.stream()
-            .filter(it -> it.isActive() || it.state() instanceof ProgressState.Snapshot)
+    List<Progress> awaited =
+        members.stream()
+            .filter(it -> nextFromLog(it) >= first && lastHeldBy(it) < index)
+            .filter(request.isAwaited())
             .toList();
-    catchingUp.forEach(member -> request.onLag().accept(member.id()));
-    if ((request.isForced() ? catchingUp : lacking).isEmpty()) {
+    if (awaited.isEmpty()) {
       recent.removeIf(mark -> mark.index() <= index);
       held.removeIf(mark -> mark.index() <= index);
       obsolete = Math.max(obsolete, index);

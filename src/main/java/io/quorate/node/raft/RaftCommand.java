@@ -3,12 +3,13 @@ package io.quorate.node.raft;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.Message;
 import io.quorate.core.raft.RaftCore;
+import io.quorate.core.raft.progress.Progress;
 import io.quorate.node.apply.ApplyActor;
 import io.quorate.storage.lmdb.StoreImport;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 
 /** The messages of the {@link RaftActor}. */
 public sealed interface RaftCommand {
@@ -94,8 +95,7 @@ public sealed interface RaftCommand {
   /**
    * Discards the entries up to {@code index}, which a synced checkpoint contains.
    *
-   * @param isForced whether a leader does so even if a silent follower lacks them
-   * @param onLag is told of a follower that is catching up, and still needs them
+   * @param isAwaited whether a leader keeps them for a follower that lacks them; on its thread
    */
-  record Discard(long index, boolean isForced, LongConsumer onLag) implements RaftCommand {}
+  record Discard(long index, Predicate<Progress> isAwaited) implements RaftCommand {}
 }
