@@ -232,6 +232,11 @@ public final class DataDir implements AutoCloseable {
     }
   }
 
+  /** Whether a restore has written the directory, and no member has started on it since. */
+  public boolean isJustRestored() throws DataDirException {
+    return Files.exists(member().resolve(RESTORED)) && isUnused();
+  }
+
   /** The data directory. */
   public Path root() {
     return root;

@@ -25,7 +25,8 @@ import org.slf4j.Logger;
  * <p>A directory belongs to this process if the flags give its name, its id or one of its stored
  * peer URLs. So a member may be renamed or moved, and after {@code member update} both. The sole
  * member of a cluster may change everything. But not if the flags expect other members: each of
- * them would become a cluster of its own.
+ * them would become a cluster of its own. That is also why the first start after a restore refuses
+ * flags that found a cluster of more members than were restored.
  */
 final class OwnerCheck {
   private static final Logger LOG = FieldLogger.of(OwnerCheck.class);
@@ -38,10 +39,12 @@ final class OwnerCheck {
     MemberIdentity stored = owner.identity();
     MemberIdentity fromFlags = config.identity();
     if (stored.memberId() == fromFlags.memberId() || stored.name().equals(fromFlags.name())) {
+      checkRestoredCluster(config, dataDir, owner);
       return;
     }
     if (!StartMode.isForced(config, dataDir)) {
       checkPeerUrls(config, dataDir, owner);
+      checkRestoredCluster(config, dataDir, owner);
     }
     LOG.atInfo()
         .addKeyValue("old-name", stored.name())
@@ -51,6 +54,33 @@ final class OwnerCheck {
         new DataDir.Owner(
             new MemberIdentity(stored.clusterId(), stored.memberId(), fromFlags.name()),
             owner.initialMembers()));
+  }
+
+  /**
+   * Flags that join an existing cluster say nothing of the restored one. kubeadm leaves them in the
+   * manifest of each node but the first, with the members of the time when that node joined.
+   */
+  private static void checkRestoredCluster(
+      ServerConfig config, DataDir dataDir, DataDir.Owner owner) throws StartException {
+    int restored = owner.initialMembers().size();
+    int named = config.bootstrap().initialCluster().size();
+    if (named <= restored || !dataDir.isJustRestored() || StartMode.isForced(config, dataDir)) {
+      return;
+    }
+    if (!config.bootstrap().existing()) {
+      throw new StartException(
+          ("data directory %s was restored as %s, but --initial-cluster names %d members, which"
+                  + " would form separate clusters; restore each member with all of them in"
+                  + " --initial-cluster, or start this one with the flags of its restore")
+              .formatted(
+                  dataDir.root(),
+                  restored == 1 ? "a single-member cluster" : "a cluster of " + restored,
+                  named));
+    }
+    LOG.atWarn()
+        .addKeyValue("restored-members", restored)
+        .addKeyValue("named-members", named)
+        .log("the restored cluster lacks members of --initial-cluster");
   }
 
   private static void checkPeerUrls(ServerConfig config, DataDir dataDir, DataDir.Owner owner)

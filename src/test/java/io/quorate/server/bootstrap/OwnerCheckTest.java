@@ -89,6 +89,49 @@ class OwnerCheckTest {
   }
 
   @Test
+  void membersThatWereEachRestoredAloneDoNotFoundOneCluster() throws Exception {
+    restore("--name=a", "--initial-advertise-peer-urls=" + A, "--initial-cluster=a=" + A);
+    assertThatThrownBy(() -> check("a", A, BOTH))
+        .hasMessageContainingAll("restored as a single-member cluster", "names 2 members");
+    check("a", A, "--initial-cluster=a=" + A);
+    check("a", A, BOTH, "--force-new-cluster");
+  }
+
+  @Test
+  void aRestoredPairDoesNotFoundALargerCluster() throws Exception {
+    restore("--name=a", "--initial-advertise-peer-urls=" + A, BOTH);
+    String others = ",c=http://127.0.0.1:3,d=http://127.0.0.1:4";
+    assertThatThrownBy(() -> check("a", A, BOTH + others))
+        .hasMessageContainingAll("restored as a cluster of 2", "names 4 members");
+    check("a", A, BOTH);
+  }
+
+  @Test
+  void aNodeThatKubeadmHasJoinedStartsAloneAfterARestore() throws Exception {
+    List<String> urls = FreePorts.find(2).stream().map(p -> "http://127.0.0.1:" + p).toList();
+    String own = urls.get(0);
+    restore("--name=b", "--initial-advertise-peer-urls=" + own, "--initial-cluster=b=" + own);
+    String both = "--initial-cluster=a=" + A + ",b=" + own;
+    ServerConfig config =
+        config(
+            "b",
+            own,
+            both,
+            "--initial-cluster-state=existing",
+            "--listen-peer-urls=" + own,
+            "--listen-client-urls=" + urls.get(1),
+            "--advertise-client-urls=" + urls.get(1));
+    EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
+    try {
+      Stages.get(member.ready());
+    } finally {
+      Stages.get(member.kill());
+    }
+    // As in etcd, later starts ignore the flags of the initial cluster.
+    check("b", own, both);
+  }
+
+  @Test
   void aForcedMemberKeepsItsNewNameWithoutTheFlag() throws Exception {
     restore("--name=a", "--initial-advertise-peer-urls=" + A, BOTH);
     check("b", B, "--force-new-cluster");
