@@ -300,6 +300,7 @@ final class NodeAssembly {
     disk.observeCommits(metrics::committed);
     disk.observeFile(listeners.storeFile());
     disk.splitValues(limits.pieces());
+    disk.allowCompression(state::compressesValues);
     JournalRegistry journals = JournalRegistry.get(Adapter.toClassic(threads.system()));
     journals.observeWrites(metrics::walWritten);
     journals.useSpace(diskSpace);
@@ -396,6 +397,7 @@ final class NodeAssembly {
             },
             bytes -> actors.apply().tell(new ApplyActor.CheckpointWritten(bytes)),
             installation,
+            this::readFailed,
             this::requestCount,
             threads));
   }

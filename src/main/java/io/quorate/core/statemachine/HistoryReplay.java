@@ -12,6 +12,7 @@ import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.WriteLimits;
 import io.quorate.core.mvcc.WriteTxn;
+import io.quorate.core.mvcc.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +31,7 @@ public final class HistoryReplay {
   private final KvStore store;
   private final LeaseTable leases;
   private final AuthTable auth;
+  private final boolean compresses;
 
   /**
    * Continues a checkpoint.
@@ -37,8 +39,10 @@ public final class HistoryReplay {
    * @param from the metadata of the checkpoint
    * @param disk its rows, read within this call only
    * @param diskBytes what the rows on disk count against the quota, in bytes
+   * @param compresses whether to compress values, which a watch delivers plain
    */
-  public HistoryReplay(StoreMeta from, DiskView disk, long diskBytes) {
+  public HistoryReplay(StoreMeta from, DiskView disk, long diskBytes, boolean compresses) {
+    this.compresses = compresses;
     this.from = from;
     this.store = new KvStore(from.revision(), from.compacted(), diskBytes);
     this.leases = new LeaseTable(disk, store, 0);
@@ -111,7 +115,8 @@ public final class HistoryReplay {
       if (pair.isTombstone()) {
         txn.delete(pair.key(), false);
       } else {
-        txn.put(new KvOp.Put(pair.key(), pair.value(), pair.lease(), false, false, false));
+        Value value = compresses ? pair.value().compressed() : pair.value();
+        txn.put(new KvOp.Put(pair.key(), value, pair.lease(), false, false, false));
       }
     }
     txn.end();

@@ -101,11 +101,12 @@ public final class Scrub {
     }
     ScrubStep read = ScrubStep.read(view, place, limit);
     step = read;
+    if (read.finding() != null) {
+      // Also during a compaction, which may be waiting for the repair of this very row.
+      return new StepRequest(read.end(), limit, checkpoint.compacted());
+    }
     if (!checkpoint.settled() || !needsOthers(read)) {
       return null;
-    }
-    if (read.finding() != null) {
-      return new StepRequest(read.end(), limit, checkpoint.compacted());
     }
     Revision last = read.more() ? ((ScrubStep.Revisions) read.end()).after() : limit;
     return new StepRequest(place, last, checkpoint.compacted());

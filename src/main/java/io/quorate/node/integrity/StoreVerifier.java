@@ -277,7 +277,7 @@ public final class StoreVerifier {
    * Whether the content of the store has caused {@code failure}. An error of the operating system,
    * a later format or a bug here says nothing about it, and must not lead to a repair.
    */
-  static boolean provesDamage(RuntimeException failure) {
+  public static boolean provesDamage(RuntimeException failure) {
     return CorruptStoreException.reason(failure) != null
         || CorruptStoreException.isOfStructure(failure)
         || failure instanceof IndexOutOfBoundsException

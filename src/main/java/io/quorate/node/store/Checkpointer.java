@@ -14,6 +14,7 @@ import io.quorate.platform.files.DiskFullException;
 import io.quorate.platform.files.DiskSpace;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.time.Clock;
+import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.StoreCopy;
 import io.quorate.storage.lmdb.StoreImport;
@@ -28,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -44,7 +46,8 @@ import org.slf4j.Logger;
  * The actor that writes the store on disk, on a thread of its own; nothing else writes it. It
  * writes checkpoints. Between them it compacts and counts keys, in bounded steps, and completes
  * defragmentations. If a checkpoint or a step of a compaction finds the disk full, the actor waits
- * for room.
+ * for room. If a compaction meets a damaged row, it pauses until that is repaired: the member needs
+ * no compaction to serve, and the scrub decides what the damage means.
  */
 public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
   private static final Logger LOG = FieldLogger.of(Checkpointer.class);
@@ -90,6 +93,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
    * @param onRemoved is told of each step of a compaction
    * @param onMemtableWritten is told the bytes of the rows on disk after a checkpoint
    * @param installation is told when the store is replaced
+   * @param onDamage is told when a compaction has met a damaged row
    * @param requests changes with each request, to which a defragmentation yields
    */
   public record Dependencies(
@@ -102,6 +106,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       CompactionListener onRemoved,
       LongConsumer onMemtableWritten,
       InstallListener installation,
+      Consumer<CorruptStoreException> onDamage,
       LongSupplier requests,
       MemberThreads threads) {}
 
@@ -153,6 +158,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   /** The pause before a step that a read or the archive delays is tried again. */
   private static final Duration HELD_PAUSE = Duration.ofMillis(100);
+
+  /** The pause before a step that has met a damaged row is tried again. */
+  private static final Duration DAMAGED_PAUSE = Duration.ofSeconds(10);
 
   /** Above this size of the rows on disk, compaction does not compute a hash. */
   private static final long HASH_BYTES_MAX = 1L << 30;
@@ -230,14 +238,15 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     StoreMeta meta = store.meta();
     long compacted = meta == null ? KvStore.NEVER_COMPACTED : meta.compacted();
     dependencies.hold().opened(compacted);
-    dependencies.archive().compacted(compacted);
     long finished = store.compactionProgress().finished();
     if (meta != null && meta.compacted() > finished) {
       // The process ended during this compaction; the hash from before it is lost.
       compaction = new Running(meta.compacted(), clock.nanoTime(), false);
       dependencies.hashes().compactionStarted(meta.compacted());
+      dependencies.pacer().begin();
       scheduleStep(pace.pause());
     }
+    dependencies.archive().compacted(compacted);
   }
 
   private Behavior<Command> onWrite(Write write) {
@@ -278,6 +287,8 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     if ((running == null || !running.hasOvertaken()) && store.diskBytes() <= HASH_BYTES_MAX) {
       try (DiskView view = store.openView()) {
         hashers.add(KeyValueHash.Hasher.ofCompaction(view, request.previous(), request.at()));
+      } catch (CorruptStoreException e) {
+        dependencies.onDamage().accept(e);
       }
     }
     // A compaction that begins before the last one has ended takes over its work.
@@ -291,17 +302,34 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
 
   private Behavior<Command> onStep() {
     Running running = compaction;
-    if (running == null) {
-      return this;
+    try {
+      if (running != null && defragmenting != null) {
+        discountObsolete(running);
+      } else if (running != null) {
+        step(running);
+      }
+    } catch (CorruptStoreException e) {
+      suspend(e);
     }
-    if (defragmenting != null) {
-      discountObsolete(running);
-      return this;
+    return this;
+  }
+
+  /** The step has changed nothing. Calls that wait for the compaction fail until it goes on. */
+  private void suspend(CorruptStoreException damage) {
+    if (dependencies.hashes().compactionSuspended()) {
+      LOG.atError()
+          .addKeyValue("finding", damage.getMessage())
+          .log("a compaction has found damage, and waits for the repair");
     }
+    dependencies.onDamage().accept(damage);
+    scheduleStep(DAMAGED_PAUSE);
+  }
+
+  private void step(Running running) {
     boolean isPaced = dependencies.pacer().isPaced();
     if (!hashFor(isPaced ? CompactionPacer.SLICE : HASH_SLICE_MAX)) {
       scheduleStep(isPaced ? pacedPauseAfter(CompactionPacer.SLICE) : Duration.ZERO);
-      return this;
+      return;
     }
     // Rows are removed right behind the archive, while their pages are still cached.
     long settled = dependencies.archive().settledTo(running.at());
@@ -311,17 +339,18 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
         ActorRef<Command> self = getContext().getSelf();
         dependencies.archive().whenBeyond(settled, () -> self.tell(Signal.COMPACT_STEP));
       }
-      return this;
+      return;
     }
     if (!dependencies.hold().mayRemove(running.at())) {
       scheduleStep(HELD_PAUSE);
-      return this;
+      return;
     }
     long begin = clock.nanoTime();
     int rowsMax = isPaced ? Math.min(PACED_ROWS_MAX, pace.rowsMax()) : pace.rowsMax();
     dependencies.readers().beforeWrite(() -> 0);
     LmdbStore.CompactionStep step =
         space.whenRoom(() -> store.compact(running.at(), settled, rowsMax));
+    dependencies.hashes().compactionContinues();
     // First, so that a client that has waited for the compaction finds all of it in the metrics.
     Duration took = report(running, step, begin);
     if (step.finished()) {
@@ -330,7 +359,6 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     } else {
       scheduleStep(pauseAfter(took, isPaced));
     }
-    return this;
   }
 
   /**
@@ -354,7 +382,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     return Duration.ofNanos(timed.nanos());
   }
 
-  /** Returns whether all hashes are complete. */
+  /** Returns whether no hash is left to compute. Damaged rows have none, but may be removed. */
   private boolean hashFor(Duration slice) {
     long end = clock.nanoTime() + slice.toNanos();
     while (!hashers.isEmpty()) {
@@ -364,8 +392,10 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
           return false;
         }
         dependencies.hashes().add(hash);
-        hashers.remove();
+      } catch (CorruptStoreException e) {
+        dependencies.onDamage().accept(e);
       }
+      hashers.remove();
     }
     return true;
   }
@@ -445,6 +475,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     timers.cancel(Signal.COMPACT_STEP);
     compaction = null;
     hashers.clear();
+    dependencies.hashes().compactionContinues();
     resumeCompaction();
     getContext().getSelf().tell(Signal.COUNT_STEP);
     StoreMeta meta = store.meta();

@@ -1,5 +1,6 @@
 package io.quorate.node.store;
 
+import io.quorate.base.EtcdError;
 import io.quorate.core.mvcc.KeyValueHash;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ public final class HashCache {
   // Compaction at revision 0 removes no rows, so nobody has to wait for it.
   private long requestedRevision;
   private long compactedRevision;
+  private boolean isSuspended;
 
   /**
    * A compaction at {@code revision} was requested; {@link #whenCompacted} waits until it is
@@ -52,10 +54,32 @@ public final class HashCache {
     ready.forEach(each -> each.complete(revision));
   }
 
-  /** Completes when no compaction is running. */
+  /** Damage has stopped the running compaction; returns whether that is new. */
+  boolean compactionSuspended() {
+    List<CompletableFuture<Long>> failed;
+    boolean wasSuspended;
+    synchronized (this) {
+      wasSuspended = isSuspended;
+      isSuspended = true;
+      failed = List.copyOf(waiting);
+      waiting.clear();
+    }
+    failed.forEach(each -> each.completeExceptionally(EtcdError.CORRUPT.exception()));
+    return !wasSuspended;
+  }
+
+  /** No damage stops a compaction. */
+  synchronized void compactionContinues() {
+    isSuspended = false;
+  }
+
+  /** Completes when no compaction is running; fails if damage has stopped one. */
   public synchronized CompletionStage<Long> whenCompacted() {
     if (compactedRevision >= requestedRevision) {
       return CompletableFuture.completedFuture(compactedRevision);
+    }
+    if (isSuspended) {
+      return CompletableFuture.failedFuture(EtcdError.CORRUPT.exception());
     }
     CompletableFuture<Long> wait = new CompletableFuture<>();
     waiting.add(wait);

@@ -13,6 +13,7 @@ import io.quorate.node.config.NodeLimits;
 import io.quorate.platform.files.DiskFullException;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.MetaRows;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class RestoredHistory implements AutoCloseable {
 
   private void begin(StoreMeta meta) {
     view = disk.openView();
-    replay = new HistoryReplay(meta, view, disk.diskBytes());
+    replay = new HistoryReplay(meta, view, disk.diskBytes(), MetaRows.allowCompression(view));
     replay.beginBatch(view);
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class LmdbStore implements AutoCloseable {
   private volatile LongConsumer commitObserver = nanos -> {};
   private volatile Consumer<Optional<Path>> fileObserver = file -> {};
   private volatile ValuePieces.Rule splitting = ValuePieces.Rule.NEVER;
+  private volatile BooleanSupplier compresses = () -> false;
 
   /**
    * Opens the store in {@code dir}, an existing directory, or creates it there. Removes the rows of
@@ -312,6 +314,14 @@ public final class LmdbStore implements AutoCloseable {
     splitting = rule;
   }
 
+  /**
+   * Once {@code isAgreed}, checkpoints declare that rows may be compressed, also before any is. A
+   * restore knows by this that it may compress what it adds to a copy of the store.
+   */
+  public void allowCompression(BooleanSupplier isAgreed) {
+    compresses = isAgreed;
+  }
+
   private void announceFile() {
     boolean hasState = meta != null && meta.appliedIndex() > 0;
     fileObserver.accept(hasState ? Optional.of(current.file()) : Optional.empty());
@@ -341,6 +351,9 @@ public final class LmdbStore implements AutoCloseable {
   public long writeCheckpoint(Memtable memtable, StoreMeta state) {
     LmdbGeneration into = current;
     LmdbWriter writer = new LmdbWriter(into);
+    if (compresses.getAsBoolean()) {
+      writer.allowCompression();
+    }
     long bytes = diskBytes + memtable.countedBytes();
     KeyCount count = keyCount.plus(memtable);
     into.write(
@@ -451,6 +464,23 @@ public final class LmdbStore implements AutoCloseable {
     compactionProgress = next;
     obsoleteBytes = next.finished() == at ? 0 : Math.max(0, obsoleteBytes - slice.countedBytes());
     return new CompactionStep(slice.removed(), next.finished() == at);
+  }
+
+  /**
+   * Removes compacted {@code rows} without reading them, in one synced transaction. A later row of
+   * its key must have superseded each. Only for a store that no member uses.
+   *
+   * @param countedBytes what they count against the quota
+   */
+  public void removeSuperseded(List<Revision> rows, long countedBytes) {
+    LmdbWriter writer = new LmdbWriter(current);
+    long bytes = Math.max(0, diskBytes - countedBytes);
+    current.write(txn -> {
+      writer.removeRevisions(txn, rows);
+      writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
+    });
+    diskBytes = bytes;
+    countPages();
   }
 
   /**

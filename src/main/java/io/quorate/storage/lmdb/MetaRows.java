@@ -45,7 +45,7 @@ public final class MetaRows {
   }
 
   /** Whether rows of {@code view} may be compressed. Once true, it stays true for all copies. */
-  static boolean allowCompression(DiskView view) {
+  public static boolean allowCompression(DiskView view) {
     return view.get(SystemTable.META, STATE).filter(StoreMeta::allowsCompression).isPresent();
   }
 

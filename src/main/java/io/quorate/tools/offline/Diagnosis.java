@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param logDamage what is damaged in the log; null if nothing is
  * @param store the store; null if more than its derived tables is damaged
  * @param storeDamage what is damaged in the store, in one line; empty if nothing is
+ * @param hasDamagedRows whether rows cannot be read, but the store did not crash its reader
  * @param quarantined whether the store waits for a snapshot
  */
 record Diagnosis(
@@ -31,6 +32,7 @@ record Diagnosis(
     @Nullable CorruptJournalException logDamage,
     @Nullable StoreFacts store,
     String storeDamage,
+    boolean hasDamagedRows,
     boolean quarantined) {
   /**
    * What an intact store says of itself.
@@ -58,15 +60,17 @@ record Diagnosis(
     Quarantine quarantine = Quarantine.read(dir);
     if (quarantine != null && !Quarantine.isReplaced(dir)) {
       return new Diagnosis(
-          log, logDamage, null, "it is in quarantine: " + quarantine.reason(), true);
+          log, logDamage, null, "it is in quarantine: " + quarantine.reason(), false, true);
     }
     StoreVerifier.Damage damage = StoreVerifier.verify(dir, InitialStore.MAP_BYTES).orElse(null);
     if (damage != null && damage.kind() != StoreVerifier.Kind.DERIVED) {
-      return new Diagnosis(log, logDamage, null, damage.what(), false);
+      boolean isOfRows = damage.kind() == StoreVerifier.Kind.ROWS;
+      return new Diagnosis(log, logDamage, null, damage.what(), isOfRows, false);
     }
     StoreFacts store = facts(dir);
     String unread = store == null ? "it has no checkpoint" : "";
-    return new Diagnosis(log, logDamage, store, damage == null ? unread : damage.what(), false);
+    return new Diagnosis(
+        log, logDamage, store, damage == null ? unread : damage.what(), false, false);
   }
 
   /** The facts of the store in {@code dir}; null if it has no checkpoint. */

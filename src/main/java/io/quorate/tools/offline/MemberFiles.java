@@ -130,7 +130,7 @@ public final class MemberFiles implements AutoCloseable {
     if (store == null) {
       throw new IOException("store " + store() + " is empty");
     }
-    Diagnosis diagnosis = new Diagnosis(log, null, store, "", false);
+    Diagnosis diagnosis = new Diagnosis(log, null, store, "", false, false);
     String contradiction = diagnosis.contradiction();
     if (!contradiction.isEmpty()) {
       throw new IOException(contradiction);

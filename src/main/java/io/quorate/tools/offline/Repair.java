@@ -3,6 +3,7 @@ package io.quorate.tools.offline;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.Rebuild;
+import io.quorate.node.integrity.StoreVerifier;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.DurableFile;
@@ -16,10 +17,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What makes a damaged member start again. It is planned first, and nothing has changed until
- * {@link #execute}. What is removed from log or store is kept in {@code member/repaired}.
+ * {@link #execute}. What is removed from log or store is kept in {@code member/repaired}, except
+ * for compacted rows.
  *
  * <p>A member of a cluster gets what it lacks from the others: it must not forget entries that it
  * has acknowledged. Only a sole member is repaired from its own files, and a member in quarantine,
@@ -158,6 +161,14 @@ public final class Repair {
           () -> SuspectMark.write(store, diagnosis.storeDamage()));
       return;
     }
+    DeadRows dead = diagnosis.hasDamagedRows() ? deadRows() : null;
+    if (dead != null) {
+      plan(
+          "drop %d damaged %s that a compaction has discarded: no key is lost"
+              .formatted(dead.count(), dead.count() == 1 ? "row" : "rows"),
+          () -> drop(dead));
+      return;
+    }
     LogFiles log = diagnosis.log();
     if (log == null || !QuarantineExit.isWhole(log)) {
       throw cannot(
@@ -175,6 +186,28 @@ public final class Repair {
           Files.move(store, aside.resolve("store"));
           DurableFile.syncName(store);
         });
+  }
+
+  private @Nullable DeadRows deadRows() throws IOException {
+    try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
+      return DeadRows.find(disk).orElse(null);
+    } catch (RuntimeException e) {
+      if (!StoreVerifier.provesDamage(e)) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  private void drop(DeadRows dead) throws IOException {
+    try (LmdbStore disk = new LmdbStore(files.store(), InitialStore.MAP_BYTES)) {
+      dead.drop(disk);
+    }
+    // The first verification has ended at the first damaged row.
+    var other = StoreVerifier.verify(files.store(), InitialStore.MAP_BYTES).orElse(null);
+    if (other != null) {
+      throw new IOException("the store has more damage: " + other.what() + "; repair it again");
+    }
   }
 
   private void planQuarantine(LogFiles log, String damage) throws IOException, DataDirException {

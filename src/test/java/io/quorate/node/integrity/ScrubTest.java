@@ -38,6 +38,7 @@ class ScrubTest {
   private final Set<Long> silent = new TreeSet<>();
   private Scrub scrub = new Scrub(1, true);
   private long revision;
+  private boolean isSettled = true;
 
   @AfterEach
   void close() {
@@ -70,7 +71,8 @@ class ScrubTest {
     Scrub.Checkpoint checkpoint = new Scrub.Checkpoint(revision, KvStore.NEVER_COMPACTED, true);
     Scrub.StepRequest question;
     try (DiskView view = disks.get(1L).openView()) {
-      question = scrub.read(view, checkpoint);
+      question =
+          scrub.read(view, new Scrub.Checkpoint(revision, checkpoint.compacted(), isSettled));
     }
     Map<Long, DigestReply> answers = new TreeMap<>();
     for (long id : disks.tailMap(2L).keySet()) {
@@ -110,6 +112,14 @@ class ScrubTest {
   void aWrongRowIsReplacedIfAMajorityHasAnother() throws IOException {
     members(3, putOf("a", "1"), putOf("k", "2"));
     tamper(store -> Tampering.replace(store, "k", "other", true), 1);
+    assertThat(pass()).isEqualTo(Verdict.QUARANTINE);
+  }
+
+  @Test
+  void aDamagedRowIsReplacedAlthoughItsCompactionCannotFinish() throws IOException {
+    members(3, putOf("k", "1"), putOf("k", "2"));
+    tamper(store -> Tampering.damageRevision(store, Revision.firstOf(2)), 1);
+    isSettled = false;
     assertThat(pass()).isEqualTo(Verdict.QUARANTINE);
   }
 

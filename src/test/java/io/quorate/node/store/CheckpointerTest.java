@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.MemtableView;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.SystemTable;
 import io.quorate.core.statemachine.StoreMeta;
@@ -20,6 +21,7 @@ import io.quorate.platform.log.Progress;
 import io.quorate.platform.time.Clock;
 import io.quorate.storage.lmdb.LmdbDisk;
 import io.quorate.storage.lmdb.StoreImport;
+import io.quorate.storage.lmdb.Tampering;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,6 +64,7 @@ class CheckpointerTest {
             heard.add("installed");
           }
         },
+        damage -> heard.add("damage"),
         () -> 0,
         new MemberThreads(null, Runnable::run, clock, new Progress()));
   }
@@ -134,6 +137,71 @@ class CheckpointerTest {
       assertThat(hashes.find(120)).isEqualTo(harness.hashKv(120));
       assertThat(hashes.find(141)).isEqualTo(harness.hashKv(141));
       assertThat(heard).containsExactly("removed 100", "removed 30");
+    }
+  }
+
+  private BehaviorTestKit<Checkpointer.Command> start(LmdbDisk disk, Path dir) {
+    archived = Long.MAX_VALUE;
+    return BehaviorTestKit.create(
+        Checkpointer.create(
+            disk.store(),
+            DiskSpace.withoutWaiting(dir),
+            CompactionPace.DEFAULT,
+            dependencies(disk, dir)));
+  }
+
+  /** Writes a key at the revisions 2 to {@code last}, and compacts it without removing a row. */
+  private static void overwrite(Path dir, String value, int last) {
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      KvStoreHarness harness = new KvStoreHarness(disk);
+      for (int revision = 2; revision <= last; revision++) {
+        harness.write(putOf("k", value));
+      }
+      harness.compact(last);
+    }
+  }
+
+  @Test
+  void aResumedCompactionIsPaced(@TempDir Path dir) {
+    overwrite(dir, "v", 132);
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      BehaviorTestKit<Checkpointer.Command> checkpointer = start(disk, dir);
+      assertThat(step(checkpointer)).isTrue();
+      assertThat(heard).containsExactly("removed 100");
+    }
+  }
+
+  @Test
+  void aDamagedRowSuspendsTheCompactionUntilItIsGone(@TempDir Path dir) {
+    overwrite(dir, "v", 3);
+    Tampering.damageRevision(dir, Revision.firstOf(2));
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      BehaviorTestKit<Checkpointer.Command> checkpointer = start(disk, dir);
+      var waiting = hashes.whenCompacted();
+      assertThat(step(checkpointer)).isTrue();
+      assertThat(heard).containsExactly("damage");
+      for (var call : List.of(waiting, hashes.whenCompacted())) {
+        assertThat(call.toCompletableFuture().exceptionNow())
+            .hasMessage("etcdserver: corrupt cluster");
+      }
+
+      disk.store().removeSuperseded(List.of(Revision.firstOf(2)), 0);
+      assertThat(step(checkpointer)).isTrue();
+      assertThat(hashes.whenCompacted()).isCompletedWithValue(3L);
+      hashes.compactionStarted(4);
+      assertThat(hashes.whenCompacted()).isNotDone();
+    }
+  }
+
+  @Test
+  void aDamagedValueThatOnlyTheHashReadsIsRemoved(@TempDir Path dir) {
+    overwrite(dir, "v".repeat(100_000), 3);
+    Tampering.damageRevision(dir, Revision.firstOf(2));
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      BehaviorTestKit<Checkpointer.Command> checkpointer = start(disk, dir);
+      checkpointer.run(new Checkpointer.Compact(KvStore.NEVER_COMPACTED, 3));
+      assertThat(heard).containsExactly("damage", "removed 1");
+      assertThat(hashes.find(3)).isNull();
     }
   }
 
