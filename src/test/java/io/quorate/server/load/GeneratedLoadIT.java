@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
  * the account and a margin, and the account is at most four times that growth, plus the margin. Up
  * to five consecutive seeds share their members, so a failure may need the earlier ones, too.
  *
+ * <p>The store always has the {@link CostlyValues}. They are compacted while the clients of the
+ * loads hold their memory, and each member is defragmented afterwards.
+ *
  * <ul>
  *   <li>{@code load.seeds}: seeds and ranges of seeds, instead of those of {@link Seeds}
  *   <li>{@code load.only}: runs only the load with this number, to find the cause of a failure

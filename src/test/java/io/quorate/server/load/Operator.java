@@ -1,6 +1,9 @@
 package io.quorate.server.load;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
+import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
 import io.quorate.proto.etcd.AuthRoleListResponse;
 import io.quorate.proto.etcd.AuthUserListResponse;
@@ -27,6 +30,7 @@ final class Operator implements AutoCloseable {
   private String rootToken = "";
   private String userToken = "";
   private long revision;
+  private long costlyRevision;
 
   Operator(Member member) {
     caller = new Caller(member, "");
@@ -60,7 +64,9 @@ final class Operator implements AutoCloseable {
     return revision;
   }
 
-  /** Adds the user, the keys, and as many of the leases as the cluster accepts. */
+  /**
+   * Adds the user, the keys, the costly values, and as many of the leases as the cluster accepts.
+   */
   void fill(Plan plan) throws Exception {
     addUser(Requests.USER);
     caller.call(
@@ -70,6 +76,7 @@ final class Operator implements AutoCloseable {
     userToken = rootToken.isEmpty() ? "" : caller.authenticate(Requests.USER);
     caller.call("LeaseGrant", "TTL: 3600 ID: " + Requests.LEASE);
     write(plan.data());
+    writeCostlyValues();
     callAll("LeaseGrant", Collections.nCopies(plan.leases(), "TTL: 3600"));
   }
 
@@ -84,6 +91,37 @@ final class Operator implements AutoCloseable {
         caller.call("Txn", txn.build().toByteArray());
         txn.clear();
       }
+    }
+  }
+
+  /** Writes each twice, so that the loads can read it, and a compaction retires it. */
+  private void writeCostlyValues() throws IOException {
+    for (int i = 0; i < CostlyValues.ALL.size(); i++) {
+      byte[] put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8(Requests.name(i + 1)))
+              .setValue(ByteString.copyFrom(CostlyValues.ALL.get(i).unsafeArray()))
+              .build()
+              .toByteArray();
+      caller.call("Put", put);
+      costlyRevision = PutResponse.parseFrom(caller.call("Put", put)).getHeader().getRevision();
+    }
+  }
+
+  /** Moves the first versions of the costly values to the undo history, and waits for that. */
+  void compactCostlyValues() {
+    try {
+      caller.call("Compact", "physical: true revision: " + costlyRevision);
+    } catch (IllegalStateException failure) {
+      // An attempt that has timed out may have been applied.
+      assertThat(failure).hasMessageContaining(EtcdError.COMPACTED.text());
+    }
+  }
+
+  /** Defragments {@code member}, which examines each value in its undo history. */
+  void defragment(Member member) {
+    try (Caller own = new Caller(member, rootToken)) {
+      own.call("Defragment", "");
     }
   }
 

@@ -73,6 +73,7 @@ final class Trial implements AutoCloseable {
       for (AccountCheck account : accounts) {
         summary.add("loaded: " + account.assertCloseToHeap());
       }
+      operator.compactCostlyValues();
       round();
       summary.add((generator.progress() >> 20) + " MiB of traffic").add(clients.toString());
     }
@@ -80,6 +81,7 @@ final class Trial implements AutoCloseable {
       client.assertNoPutIsLost();
     }
     clearUp();
+    cluster.members.forEach(operator::defragment);
     for (AccountCheck account : accounts) {
       summary.add("afterwards: " + account.assertCloseToHeap());
     }
