@@ -309,7 +309,9 @@ public final class ClientBuilder {
   /**
    * As {@link #user(String, String)}, with a password that may change.
    *
-   * @param password is asked for each login, on a thread that it may block
+   * @param password is asked for each login, on a thread that it may block for the call time-out.
+   *     If it fails, or its password is refused, calls fail with {@link
+   *     ClientException.Unavailable}, and recipes wait as during an outage
    */
   public ClientBuilder user(String name, Supplier<String> password) {
     if (name.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
@@ -13,6 +14,7 @@ import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.testkit.Product;
 import io.quorate.testkit.ServerProcess;
+import io.quorate.testkit.Servers;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.nio.file.Files;
@@ -20,10 +22,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -281,6 +287,54 @@ class AuthIT {
           assertThat(held.isHeld()).isTrue();
         }
       }
+    }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @EnumSource
+  void aLatePasswordIsAnOutageThatCostsNoLock(Product product) {
+    AtomicReference<String> password = new AtomicReference<>("wonder");
+    try (ServerProcess server = ServerProcess.start(product.server(), folder, FLAGS);
+        Client root = open(server, "root", "secret")) {
+      addUsers(root.auth());
+      Stages.get(root.auth().enable());
+      ClientBuilder builder = Client.at(server.clientUrl()).callTimeout(WITHIN);
+      try (Client alice = builder.user("alice", password::get).open();
+          Mutex.Held held = Mutex.of(alice, "jobs/lock", Duration.ofMinutes(1)).acquireBlocking()) {
+        Stages.get(root.auth().changePassword("alice", "late"));
+        assertThatThrownBy(() -> alice.blocking().get("jobs/1"))
+            .isInstanceOf(ClientException.Unavailable.class)
+            .hasMessageContaining("authentication failed");
+        password.set("late");
+        assertThat(Stages.get(alice.txn(Txn.when(held.guard()))).succeeded()).isTrue();
+      }
+    }
+  }
+
+  @Test
+  void aSupplierThatHangsIsInterruptedAndAskedAgain() {
+    AtomicInteger asked = new AtomicInteger();
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    Supplier<String> password =
+        () -> {
+          try {
+            new CountDownLatch(asked.incrementAndGet() == 1 ? 1 : 0).await();
+          } catch (InterruptedException e) {
+            interrupted.complete(true);
+          }
+          return "secret";
+        };
+    try (ServerProcess server = ServerProcess.start(Servers.underTest(), folder, FLAGS);
+        Client client =
+            Client.at(server.clientUrl())
+                .callTimeout(Duration.ofSeconds(2))
+                .user("root", password)
+                .open()) {
+      await()
+          .atMost(WITHIN)
+          .ignoreException(ClientException.Unavailable.class)
+          .until(() -> client.blocking().get("key").isEmpty());
+      assertThat(Stages.get(interrupted)).isTrue();
     }
   }
 }

@@ -9,6 +9,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -22,12 +25,14 @@ final class AuthTokens {
 
   private final Optional<Credentials> credentials;
   private final GrpcChannel channel;
+  private final SuppliedSecrets supplied;
   private volatile @Nullable String token;
   private @Nullable CompletableFuture<String> renewal;
 
   AuthTokens(Optional<Credentials> credentials, GrpcChannel channel) {
     this.credentials = credentials;
     this.channel = channel;
+    this.supplied = new SuppliedSecrets(channel);
   }
 
   /** Whether the client authenticates at all. */
@@ -85,7 +90,7 @@ final class AuthTokens {
         issue(credentials.orElseThrow())
             .whenComplete((issued, wrapped) -> {
               Throwable failure = wrapped == null ? null : ClientException.unwrap(wrapped);
-              if (failure == null || isNotNeeded(failure)) {
+              if (failure == null || isRefusal(failure, EtcdError.AUTH_NOT_ENABLED)) {
                 String next = failure == null ? issued : NONE;
                 token = next;
                 started.complete(next);
@@ -104,23 +109,13 @@ final class AuthTokens {
     if (who.source().isEmpty()) {
       return logIn(who.user(), who.password());
     }
-    CompletionStage<String> secret =
-        CompletableFuture.supplyAsync(() -> read(who.source().get()), Thread::startVirtualThread);
+    CompletionStage<String> secret = supplied.read(who.source().get());
     return who.user().isEmpty()
-        ? secret.thenApply(String::strip)
-        : secret.thenCompose(password -> logIn(who.user(), password));
-  }
-
-  /** A supplier that fails is like an outage, so that the holders of leases keep trying. */
-  private static String read(Supplier<String> source) {
-    try {
-      return Objects.requireNonNull(source.get(), "it returned null");
-    } catch (RuntimeException e) {
-      ClientException failure =
-          new ClientException.Unavailable("the supplier of credentials failed: " + e);
-      failure.initCause(e);
-      throw failure;
-    }
+        ? secret.thenApply(String::strip).whenComplete(supplied::report)
+        : secret
+            .thenCompose(password -> logIn(who.user(), password))
+            .exceptionallyCompose(SuppliedSecrets::mayBeLate)
+            .whenComplete(supplied::report);
   }
 
   private CompletionStage<String> logIn(String user, String password) {
@@ -129,8 +124,80 @@ final class AuthTokens {
     return channel.call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken);
   }
 
-  private static boolean isNotNeeded(Throwable failure) {
+  private static boolean isRefusal(Throwable failure, EtcdError error) {
     return failure instanceof ClientException.Refused refused
-        && refused.error().equals(Optional.of(EtcdError.AUTH_NOT_ENABLED));
+        && refused.error().equals(Optional.of(error));
+  }
+
+  /**
+   * Asks the user's supplier for a password or a token. A supplier that fails, hangs or lags behind
+   * a rotation is like an outage, so that the holders of leases keep trying.
+   */
+  private static final class SuppliedSecrets {
+    /** The calls that may hang at a time, each on a thread of its own. */
+    private static final int CALLS_MAX = 16;
+
+    private final GrpcChannel channel;
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final AtomicBoolean isFailing = new AtomicBoolean();
+
+    SuppliedSecrets(GrpcChannel channel) {
+      this.channel = channel;
+    }
+
+    /** Fails after the call time-out, and then interrupts the supplier. */
+    CompletionStage<String> read(Supplier<String> source) {
+      CompletableFuture<String> secret = new CompletableFuture<>();
+      if (!calls.tryAcquire()) {
+        return CompletableFuture.failedFuture(
+            outage("has " + CALLS_MAX + " calls that hang", null));
+      }
+      Thread thread =
+          Thread.startVirtualThread(() -> {
+            try {
+              secret.complete(Objects.requireNonNull(source.get(), "it returned null"));
+            } catch (Throwable e) {
+              secret.completeExceptionally(outage("failed: " + e, e));
+            } finally {
+              calls.release();
+            }
+          });
+      Optional<Future<?>> timer =
+          channel.schedule(
+              channel.callMillis(),
+              () -> {
+                if (secret.completeExceptionally(outage("has not returned in time", null))) {
+                  thread.interrupt();
+                }
+              });
+      return secret.whenComplete((_, _) -> timer.ifPresent(it -> it.cancel(false)));
+    }
+
+    static CompletionStage<String> mayBeLate(Throwable wrapped) {
+      Throwable failure = ClientException.unwrap(wrapped);
+      return CompletableFuture.failedFuture(
+          isRefusal(failure, EtcdError.AUTH_FAILED)
+              ? outage("has a password that was refused: " + failure.getMessage(), failure)
+              : failure);
+    }
+
+    private static ClientException outage(String what, @Nullable Throwable cause) {
+      ClientException failure =
+          new ClientException.Unavailable("the supplier of credentials " + what);
+      failure.initCause(cause);
+      return failure;
+    }
+
+    /** Logs the first of the logins that fail in a row. */
+    void report(@Nullable String token, @Nullable Throwable wrapped) {
+      Throwable failure = wrapped == null ? null : ClientException.unwrap(wrapped);
+      boolean isOutage = failure instanceof ClientException.Unavailable;
+      if (!isFailing.getAndSet(isOutage) && failure != null && isOutage) {
+        System.getLogger("io.quorate.client")
+            .log(
+                System.Logger.Level.WARNING,
+                "cannot log in, and will try again: " + failure.getMessage());
+      }
+    }
   }
 }
