@@ -11,7 +11,7 @@ public final class CodecException extends RuntimeException {
 
   private final byte[] key;
 
-  CodecException(String message, Bytes key, Exception cause) {
+  CodecException(String message, Bytes key, Throwable cause) {
     super(message, cause);
     this.key = key.toArray();
   }

@@ -14,12 +14,12 @@ public record TypedValue<T>(KeyValue kv, Codec<T> codec) {
   /**
    * Decodes the value, again with each call.
    *
-   * @throws CodecException if the codec throws an exception or returns null
+   * @throws CodecException if the codec throws anything or returns null
    */
   public T value() {
     try {
       return Objects.requireNonNull(codec.decode(kv.value().toArray()), "the codec returned null");
-    } catch (Exception e) {
+    } catch (Throwable e) {
       throw new CodecException(
           "cannot decode the value of key " + kv.key() + " at revision " + kv.modRevision(),
           kv.key(),

@@ -46,6 +46,8 @@ public abstract sealed class AbstractCache<V> implements AutoCloseable permits C
   /** The maximum number of changes that wait for a subscriber of {@link #changes()}. */
   public static final int BACKLOG_MAX = 10_000;
 
+  private static final System.Logger LOG = System.getLogger("io.quorate.client");
+
   /**
    * After this silence the cache requests a bookmark, since writes of other keys may have raised
    * the revision.
@@ -215,6 +217,9 @@ public abstract sealed class AbstractCache<V> implements AutoCloseable permits C
     if (why == null) {
       ended.complete(null);
     } else {
+      if (!(why instanceof ClientException.Closed)) {
+        LOG.log(System.Logger.Level.WARNING, "a cache no longer follows the store", why);
+      }
       ended.completeExceptionally(why);
     }
   }

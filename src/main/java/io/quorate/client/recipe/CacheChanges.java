@@ -86,7 +86,7 @@ final class CacheChanges<V> implements Publisher<CacheChange<V>> {
           public void onNext(CacheChange<V> change) {
             try {
               listener.accept(change);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
               LOG.log(
                   System.Logger.Level.WARNING, "a listener has failed at key " + change.key(), e);
             }

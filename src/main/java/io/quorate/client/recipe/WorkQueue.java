@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /**
  * A queue of jobs that is shared by all programs that use the same name. Jobs are delivered in the
@@ -141,12 +142,12 @@ public final class WorkQueue<T> {
 
   /**
    * Takes one job after another on a new virtual thread, and passes each to {@code handler}. If
-   * that returns without having called {@code ack}, the job is acknowledged. If it throws, or its
-   * own {@code ack} does not remove the job, that is logged, and the job is delivered again after a
-   * second.
+   * that returns without having called {@code ack}, the job is acknowledged. If it throws anything,
+   * returns with its thread interrupted, or its own {@code ack} does not remove the job, that is
+   * logged, and the job is delivered again after a second.
    *
    * @return completes when the session is closed, and fails as {@link #take()} otherwise.
-   *     Cancelling it interrupts the thread
+   *     Cancelling it interrupts the thread, and releases a job that is not acknowledged yet
    */
   public CompletionStage<Void> consume(Handler<T> handler) {
     Objects.requireNonNull(handler, "handler");
@@ -155,7 +156,7 @@ public final class WorkQueue<T> {
         Thread.startVirtualThread(() -> {
           try {
             while (!ended.isDone()) {
-              handleNext(handler);
+              handleNext(handler, ended::isDone);
             }
           } catch (RecipeException.Closed e) {
             ended.complete(null);
@@ -172,17 +173,24 @@ public final class WorkQueue<T> {
     return ended;
   }
 
-  private void handleNext(Handler<T> handler) throws InterruptedException {
+  private void handleNext(Handler<T> handler, BooleanSupplier isCancelled)
+      throws InterruptedException {
     try (Job<T> job = takeBlocking()) {
       try {
         handler.handle(job);
+        if (Thread.currentThread().isInterrupted() || isCancelled.getAsBoolean()) {
+          throw new InterruptedException("its handler was interrupted");
+        }
         BlockingClient.await(job.ackByDefault());
         if (job.isHeld()) {
           throw new IllegalStateException("the comparisons of its acknowledgement are false");
         }
-      } catch (InterruptedException e) {
-        throw e;
-      } catch (Exception e) {
+      } catch (Throwable e) {
+        // An interrupt ends only this job. Whether the consumer ends does not depend on the flag.
+        var _ = Thread.interrupted();
+        if (isCancelled.getAsBoolean()) {
+          return;
+        }
         LOG.log(
             System.Logger.Level.WARNING,
             "job " + job.id() + " of queue " + keys.name() + " has failed",

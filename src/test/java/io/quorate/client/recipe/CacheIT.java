@@ -212,4 +212,30 @@ class CacheIT extends SingleServerFixture {
           .hasMessageContaining("127.0.0.1:1");
     }
   }
+
+  @Test
+  void anErrorOfACodecOrListenerCostsOnlyItsKey() {
+    Codec<String> codec =
+        Codec.of(
+            Codec.TEXT::encode,
+            bytes -> {
+              if (bytes.length == 0) {
+                throw new StackOverflowError();
+              }
+              return Codec.TEXT.decode(bytes);
+            });
+    List<Bytes> heard = new CopyOnWriteArrayList<>();
+    try (TypedCache<String> cache = Stages.get(TypedCache.open(client, "errors/", codec))) {
+      cache.onChange(change -> {
+        heard.add(change.key());
+        throw new AssertionError("in a listener");
+      });
+      Stages.get(client.put("errors/a", "1"));
+      Stages.get(client.put("errors/b", ""));
+      Stages.get(client.put("errors/c", "3"));
+      await().atMost(WITHIN).until(() -> heard.size() == 2);
+      assertThat(heard).containsExactly(Bytes.utf8("errors/a"), Bytes.utf8("errors/c"));
+      assertThat(cache.malformed()).containsOnlyKeys(Bytes.utf8("errors/b"));
+    }
+  }
 }

@@ -16,8 +16,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -191,5 +193,52 @@ class WorkQueueIT extends RecipeFixture {
     Stages.get(ended);
     assertThat(Stages.get(client.get(name + "-done"))).isPresent();
     assertThat(deliveries).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void cancelledConsumerReleasesItsJob(boolean restoresTheFlag) {
+    try (Session session = Session.of(client, TTL)) {
+      WorkQueue<Long> queue = queue(session, "cancelled-" + restoresTheFlag);
+      Stages.get(queue.offer(1L));
+      CompletableFuture<Thread> working = new CompletableFuture<>();
+      CompletionStage<Void> ended =
+          queue.consume(_ -> {
+            working.complete(Thread.currentThread());
+            try {
+              new CountDownLatch(1).await();
+            } catch (InterruptedException e) {
+              if (restoresTheFlag) {
+                Thread.currentThread().interrupt();
+              }
+            }
+          });
+      Thread consumer = Stages.get(working);
+      ended.toCompletableFuture().cancel(true);
+      until(() -> !consumer.isAlive());
+      assertThat(Stages.get(queue.size())).isOne();
+      assertThat(Stages.get(queue.take()).value()).isOne();
+    }
+  }
+
+  @Test
+  void whateverAHandlerThrowsFailsOnlyItsJob() {
+    Session session = Session.of(client, TTL);
+    WorkQueue<Long> queue = queue(session, "thrown");
+    Stages.get(queue.offer(1L));
+    AtomicInteger deliveries = new AtomicInteger();
+    CompletionStage<Void> ended =
+        queue.consume(_ -> {
+          switch (deliveries.incrementAndGet()) {
+            case 1 -> throw new StackOverflowError();
+            case 2 -> throw new InterruptedException();
+            case 3 -> Thread.currentThread().interrupt();
+            default -> {}
+          }
+        });
+    until(() -> Stages.get(queue.size()) == 0 || ended.toCompletableFuture().isDone());
+    session.close();
+    Stages.get(ended);
+    assertThat(deliveries).hasValue(4);
   }
 }
