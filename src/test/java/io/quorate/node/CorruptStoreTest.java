@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
@@ -71,6 +72,19 @@ class CorruptStoreTest extends SimulatedCluster {
     assertThat(join(corrupt.failed()))
         .isInstanceOf(QuarantinedException.class)
         .hasMessageContaining("differs from that of other members");
+    awaitRepaired(id);
+  }
+
+  @Test
+  void repairsAFollowerWhoseCompactionMeetsADamagedRow() throws IOException {
+    bootstrap(3);
+    put(leader(), "a", "old");
+    Revision dead = Revision.firstOf(leader().revision());
+    put(leader(), "a", "new");
+    long id = stopFollower();
+    propose(leader(), new StateMachineCommand.Compact(leader().revision()));
+    Tampering.damageRevision(store(id), dead);
+    assertThat(join(start(id).failed())).isInstanceOf(QuarantinedException.class);
     awaitRepaired(id);
   }
 
