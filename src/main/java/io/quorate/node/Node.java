@@ -39,6 +39,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * #start} blocks.
  */
 public final class Node implements MemberFacts {
+  private static final Duration SETTLE_POLL = Duration.ofMillis(100);
+
   /**
    * The listeners of a member, which are called from the first entry on.
    *
@@ -272,6 +274,30 @@ public final class Node implements MemberFacts {
   /** Whether the voters with disk space are no majority, as of a moment ago. */
   public boolean majorityLacksSpace() {
     return parts.alarmCluster.refusesWrites();
+  }
+
+  /** Completes when the entries that the log has now are applied, or have been replaced. */
+  public CompletionStage<?> whenSettled() {
+    CompletableFuture<Boolean> settled = new CompletableFuture<>();
+    requests().ask(raft -> raft.log().last(), 0L).thenAccept(last -> pollSettled(last, settled));
+    return settled;
+  }
+
+  /** The read index covers what a follower has forwarded to the leader. */
+  private void pollSettled(long last, CompletableFuture<Boolean> settled) {
+    requests()
+        .ask(raft -> raft.log().applied() >= Math.min(last, raft.log().last()), false)
+        .thenCompose(isApplied ->
+            isApplied && hasLeader()
+                ? requests().readIndex().handle((_, failure) -> failure == null)
+                : CompletableFuture.completedStage(false))
+        .thenAccept(isSettled -> {
+          if (isSettled) {
+            settled.complete(true);
+          } else {
+            threads().schedule(SETTLE_POLL, () -> pollSettled(last, settled));
+          }
+        });
   }
 
   /** Whether {@code bytes} more fit into the space quota. */

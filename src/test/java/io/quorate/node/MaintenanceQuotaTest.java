@@ -1,6 +1,7 @@
 package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.storage.lmdb.SnapshotPages;
@@ -46,6 +47,20 @@ class MaintenanceQuotaTest extends SimulatedCluster {
         .isEqualTo(nodes.get(2L).parts.disk.diskBytes());
     assertThat(hash(nodes.get(1L))).isEqualTo(hash(nodes.get(2L)));
     assertKeepsUpWithCompactions();
+  }
+
+  @Test
+  void theLogIsSettledOnlyAfterAWriteThatHasTimedOut() {
+    bootstrap(2);
+    Node node = leader();
+    long before = node.revision();
+    machines.get(follower().memberId()).disk().isHung = true;
+    assertThatThrownBy(() -> put(node, "late", "v")).hasMessageContaining("timed out");
+    CompletableFuture<Long> settled =
+        node.whenSettled().thenApply(_ -> node.revision()).toCompletableFuture();
+    assertHolds(Duration.ofSeconds(5), () -> !settled.isDone());
+    machines.values().forEach(machine -> machine.disk().isHung = false);
+    assertThat(join(settled)).isEqualTo(before + 1);
   }
 
   @Test

@@ -245,7 +245,12 @@ class LeaseServiceTest {
                 port,
                 facts,
                 clients,
-                new QuotaGuard(CompletableFuture::new, bytes -> true, () -> false, Runnable::run),
+                new QuotaGuard(
+                    CompletableFuture::new,
+                    bytes -> true,
+                    () -> false,
+                    CompletableFuture::new,
+                    Runnable::run),
                 new LeaseIds(0, 1),
                 new CallQueue(Runnable::run),
                 new CallQueue(Runnable::run)),

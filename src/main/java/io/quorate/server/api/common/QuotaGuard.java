@@ -21,9 +21,13 @@ public final class QuotaGuard {
   private final Supplier<CompletionStage<?>> raiseAlarm;
   private final LongPredicate hasRoomFor;
   private final BooleanSupplier disksLackSpace;
+  private final Supplier<CompletionStage<?>> whenSettled;
   private final Executor threads;
   private final CallQueue waiting;
   private final AtomicLong inFlightBytes = new AtomicLong();
+
+  /** The part of {@link #inFlightBytes} whose writes have timed out. */
+  private final AtomicLong timedOutBytes = new AtomicLong();
 
   /** Wakes the write whose turn it is, when one in flight has ended. */
   private volatile CompletableFuture<Void> nextEnd = CompletableFuture.completedFuture(null);
@@ -36,13 +40,16 @@ public final class QuotaGuard {
    * @param hasRoomFor whether so many bytes more fit into the quota
    * @param disksLackSpace whether writes are refused because of disks, whose members raise the
    *     alarm
+   * @param whenSettled completes when the writes proposed so far are applied, or never will be
    * @param threads begin the writes that have waited
    */
   public QuotaGuard(
       Supplier<CompletionStage<?>> raiseAlarm,
       LongPredicate hasRoomFor,
       BooleanSupplier disksLackSpace,
+      Supplier<CompletionStage<?>> whenSettled,
       Executor threads) {
+    this.whenSettled = whenSettled;
     this.raiseAlarm = raiseAlarm;
     this.hasRoomFor = hasRoomFor;
     this.disksLackSpace = disksLackSpace;
@@ -134,6 +141,26 @@ public final class QuotaGuard {
       end(bytesMax);
       throw refusal;
     }
+  }
+
+  /** Goes on counting a write that has timed out, since it may be committed yet. */
+  public void timedOut(long bytes) {
+    inFlightBytes.addAndGet(bytes);
+    if (bytes > 0 && timedOutBytes.getAndAdd(bytes) == 0) {
+      settle(bytes);
+    }
+  }
+
+  private void settle(long bytes) {
+    whenSettled
+        .get()
+        .whenComplete((_, _) -> {
+          long later = timedOutBytes.addAndGet(-bytes);
+          end(bytes);
+          if (later > 0) {
+            settle(later);
+          }
+        });
   }
 
   private void end(long bytesMax) {

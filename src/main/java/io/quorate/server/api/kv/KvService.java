@@ -70,6 +70,7 @@ public final class KvService implements KV {
               () -> node.requests().propose(ChangeAlarm.byQuota(true, node.memberId())),
               node::hasRoomFor,
               node::majorityLacksSpace,
+              node::whenSettled,
               node.threads()),
           txnOpsMax,
           requestBytesMax);
@@ -206,7 +207,7 @@ public final class KvService implements KV {
         bytes,
         bytes + QuotaCost.rewrites(op) * shared.requestBytesMax(),
         onEnd -> {
-          responder.onEnd(onEnd);
+          responder.onEnd(onEnd, () -> quota.timedOut(bytes));
           propose(client, op, responder, deletion == null);
         },
         reply.stage());

@@ -31,6 +31,7 @@ final class WriteResponder<T extends Message> implements Completion<CommandRespo
   private final ResponseMeter meter;
   private final KvReply<T> reply;
   private Runnable onEnd = () -> {};
+  private Runnable onTimeout = () -> {};
 
   // Used by the thread that applies the entry.
   private long pairsBytes;
@@ -64,11 +65,12 @@ final class WriteResponder<T extends Message> implements Completion<CommandRespo
   }
 
   /**
-   * Runs {@code action} when the write has been applied or has failed. Set it before it is
-   * proposed.
+   * Runs {@code action} when the write has been applied or has failed, and {@code beforeTimeout}
+   * before it if the write may be applied later. Set them before it is proposed.
    */
-  void onEnd(Runnable action) {
+  void onEnd(Runnable action, Runnable beforeTimeout) {
     onEnd = action;
+    onTimeout = beforeTimeout;
   }
 
   @Override
@@ -110,6 +112,9 @@ final class WriteResponder<T extends Message> implements Completion<CommandRespo
 
   @Override
   public void failed(EtcdException error) {
+    if (error.text().startsWith(EtcdError.TIMEOUT.text())) {
+      onTimeout.run();
+    }
     onEnd.run();
     reservation.close();
     reply.fail(error);

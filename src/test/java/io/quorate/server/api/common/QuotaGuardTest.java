@@ -18,10 +18,15 @@ import org.junit.jupiter.api.Test;
 class QuotaGuardTest {
   private final List<CompletableFuture<String>> alarms = new ArrayList<>();
   private final List<Runnable> running = new ArrayList<>();
+  private final CompletableFuture<String> settled = new CompletableFuture<>();
   private long usedBytes;
   private final QuotaGuard quota =
       new QuotaGuard(
-          this::raiseAlarm, bytes -> usedBytes + bytes <= 100, () -> false, Runnable::run);
+          this::raiseAlarm,
+          bytes -> usedBytes + bytes <= 100,
+          () -> false,
+          () -> settled,
+          Runnable::run);
 
   private CompletionStage<?> raiseAlarm() {
     CompletableFuture<String> alarm = new CompletableFuture<>();
@@ -81,6 +86,20 @@ class QuotaGuardTest {
     }
     assertThat(running).hasSize(2);
     writes.subList(2, 5).forEach(QuotaGuardTest::assertNoSpace);
+  }
+
+  @Test
+  void writesThatHaveTimedOutCountUntilTheLogIsSettled() {
+    List<CompletableFuture<String>> writes = Stream.generate(() -> begin(40)).limit(4).toList();
+    for (Runnable end : List.copyOf(running)) {
+      quota.timedOut(40);
+      end.run();
+    }
+    assertThat(running).hasSize(2);
+
+    settled.complete("both were dropped");
+    assertThat(writes).allMatch(write -> write.getNow("").equals("begun"));
+    assertThat(alarms).isEmpty();
   }
 
   @Test
