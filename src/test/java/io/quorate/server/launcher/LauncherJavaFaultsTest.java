@@ -64,7 +64,13 @@ class LauncherJavaFaultsTest extends LauncherTree {
 
   @Test
   void compactHeadersOfOtherProgramsAreNotInherited() throws Exception {
-    script(temp.resolve("25.0.3/bin/java"), "#!/bin/sh\necho \"$JAVA_TOOL_OPTIONS\"\n");
+    // The launcher would remove any flag with which "java -version" prints something.
+    script(
+        temp.resolve("25.0.3/bin/java"),
+        """
+        #!/bin/sh
+        case $* in *' -version') ;; *) echo "$JAVA_TOOL_OPTIONS" ;; esac
+        """);
     env.put("JAVA_TOOL_OPTIONS", COMPACT_HEADERS + " -Da=b");
     assertThat(flags("utl")).containsExactly("-Da=b");
   }
