@@ -3,6 +3,7 @@ package io.quorate.server.load;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.quorate.base.EtcdError;
 import io.quorate.net.grpc.TestCall;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
@@ -63,6 +64,16 @@ final class LightClient implements AutoCloseable {
     long id = LeaseGrantResponse.parseFrom(caller.call("LeaseGrant", "TTL: 3600")).getID();
     caller.call("LeaseRevoke", "ID: " + id);
     Caller.until("a renewal", this::renew);
+  }
+
+  /** Compacts at {@code revision}, and waits until the rows are removed. */
+  void compact(long revision) {
+    try {
+      caller.call("Compact", "physical: true revision: " + revision);
+    } catch (IllegalStateException failure) {
+      // An attempt that has timed out may have been applied.
+      assertThat(failure).hasMessageContaining(EtcdError.COMPACTED.text());
+    }
   }
 
   private long count(String range) throws IOException {

@@ -1,9 +1,6 @@
 package io.quorate.server.load;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
-import io.quorate.base.EtcdError;
 import io.quorate.base.SeededRandom;
 import io.quorate.proto.etcd.AuthRoleListResponse;
 import io.quorate.proto.etcd.AuthUserListResponse;
@@ -108,14 +105,9 @@ final class Operator implements AutoCloseable {
     }
   }
 
-  /** Moves the first versions of the costly values to the undo history, and waits for that. */
-  void compactCostlyValues() {
-    try {
-      caller.call("Compact", "physical: true revision: " + costlyRevision);
-    } catch (IllegalStateException failure) {
-      // An attempt that has timed out may have been applied.
-      assertThat(failure).hasMessageContaining(EtcdError.COMPACTED.text());
-    }
+  /** A compaction at this revision moves the first versions of the costly values to the history. */
+  long costlyRevision() {
+    return costlyRevision;
   }
 
   /** Defragments {@code member}, which examines each value in its undo history. */

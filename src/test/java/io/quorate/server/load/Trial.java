@@ -73,7 +73,8 @@ final class Trial implements AutoCloseable {
       for (AccountCheck account : accounts) {
         summary.add("loaded: " + account.assertCloseToHeap());
       }
-      operator.compactCostlyValues();
+      // The load may have displaced the operator's idle connection, and leave room for no other.
+      clients.getFirst().compact(operator.costlyRevision());
       round();
       summary.add((generator.progress() >> 20) + " MiB of traffic").add(clients.toString());
     }
