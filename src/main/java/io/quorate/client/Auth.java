@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 import io.quorate.base.Bytes;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.AuthDisableRequest;
 import io.quorate.proto.etcd.AuthEnableRequest;
 import io.quorate.proto.etcd.AuthRoleAddRequest;
@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
  * ClientException.Ambiguous}.
  */
 public final class Auth {
-  private final GrpcChannel channel;
+  private final Transport channel;
 
   /**
    * The authentication status of the cluster.
@@ -60,7 +60,7 @@ public final class Auth {
     }
   }
 
-  Auth(GrpcChannel channel) {
+  Auth(Transport channel) {
     this.channel = channel;
   }
 

@@ -4,9 +4,9 @@ import io.quorate.base.Bytes;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.codec.Codec;
 import io.quorate.client.codec.TypedClient;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.CompactionRequest;
 import java.net.URI;
 import java.time.Duration;
@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * throws an exception.
  */
 public final class Client implements AutoCloseable {
-  private final GrpcChannel channel;
+  private final Transport channel;
   private final LeaseRenewer leaseRenewer;
   private final Namespace namespace;
   private final Leases leases;
@@ -40,11 +40,11 @@ public final class Client implements AutoCloseable {
   private final Maintenance maintenance;
   private final Auth auth;
 
-  Client(GrpcChannel channel) {
+  Client(Transport channel) {
     this(channel, new LeaseRenewer(channel), Namespace.NONE);
   }
 
-  private Client(GrpcChannel channel, LeaseRenewer leaseRenewer, Namespace namespace) {
+  private Client(Transport channel, LeaseRenewer leaseRenewer, Namespace namespace) {
     this.channel = channel;
     this.leaseRenewer = leaseRenewer;
     this.namespace = namespace;

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.MemberAddRequest;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberPromoteRequest;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The members of the cluster, and membership changes. */
 public final class Cluster {
-  private final GrpcChannel channel;
+  private final Transport channel;
 
   /**
    * A member. Source: {@code etcdserverpb.Member}.
@@ -31,7 +31,7 @@ public final class Cluster {
     }
   }
 
-  Cluster(GrpcChannel channel) {
+  Cluster(Transport channel) {
     this.channel = channel;
   }
 

@@ -5,15 +5,15 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.LeaseState.Lost;
 import io.quorate.client.LeaseState.Reason;
-import io.quorate.client.wire.Backoff;
 import io.quorate.client.wire.ClientFuture;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.Watchdog;
+import io.quorate.client.wire.transport.Backoff;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveRequest;
 import io.quorate.proto.etcd.LeaseKeepAliveResponse;
@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -44,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * is renewed. Any thread may add or end the handles of a lease; all other state changes on the
  * first I/O thread of the client.
  */
-final class LeaseRenewer implements GrpcChannel.Listener {
+final class LeaseRenewer implements Transport.Listener {
   /** The longest and the shortest interval between ticks, while there are leases. */
   private static final long TICK_MILLIS_MAX = 100;
 
@@ -61,8 +60,8 @@ final class LeaseRenewer implements GrpcChannel.Listener {
 
   private static final Backoff REOPEN_BACKOFF = new Backoff(20, 500);
 
-  private final GrpcChannel channel;
-  private final LeaseSchedule schedule = new LeaseSchedule(ThreadLocalRandom.current());
+  private final Transport channel;
+  private final LeaseSchedule schedule;
 
   /** The handles of each lease, in an immutable list that is never empty. */
   private final Map<Long, List<Lease>> leases = new ConcurrentHashMap<>();
@@ -86,8 +85,9 @@ final class LeaseRenewer implements GrpcChannel.Listener {
   /** A refused keep-alive with its number, counted from 1. */
   private record Refusal(long number, String text) {}
 
-  LeaseRenewer(GrpcChannel channel) {
+  LeaseRenewer(Transport channel) {
     this.channel = channel;
+    this.schedule = new LeaseSchedule(() -> channel.scheduler().random().nextLong());
     channel.addListener(this);
     channel.whileBlocked(this::onBlocked);
   }
@@ -405,7 +405,7 @@ final class LeaseRenewer implements GrpcChannel.Listener {
     }
     isBackingOff = true;
     channel.schedule(
-        REOPEN_BACKOFF.delayMillis(++failures, ThreadLocalRandom.current()),
+        REOPEN_BACKOFF.delayMillis(++failures, channel.scheduler().random()),
         () -> isBackingOff = false);
   }
 

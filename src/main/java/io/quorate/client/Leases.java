@@ -1,9 +1,9 @@
 package io.quorate.client;
 
 import io.quorate.base.Bytes;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseLeasesRequest;
 import io.quorate.proto.etcd.LeaseStatus;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * alive.
  */
 public final class Leases {
-  private final GrpcChannel channel;
+  private final Transport channel;
   private final LeaseRenewer renewer;
   private final Namespace namespace;
 
@@ -36,7 +36,7 @@ public final class Leases {
     }
   }
 
-  Leases(GrpcChannel channel, LeaseRenewer renewer, Namespace namespace) {
+  Leases(Transport channel, LeaseRenewer renewer, Namespace namespace) {
     this.channel = channel;
     this.renewer = renewer;
     this.namespace = namespace;

@@ -2,9 +2,9 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.AlarmMember;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmRequest.AlarmAction;
@@ -31,7 +31,7 @@ import java.util.concurrent.Flow.Publisher;
  * {@code root}.
  */
 public final class Maintenance {
-  private final GrpcChannel channel;
+  private final Transport channel;
 
   /**
    * The status of a member. Source: {@code etcdserverpb.StatusResponse}, without {@code
@@ -154,7 +154,7 @@ public final class Maintenance {
     }
   }
 
-  Maintenance(GrpcChannel channel) {
+  Maintenance(Transport channel) {
     this.channel = channel;
   }
 

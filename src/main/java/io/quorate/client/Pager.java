@@ -1,9 +1,9 @@
 package io.quorate.client;
 
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.client.wire.transport.Transport;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -25,7 +25,7 @@ final class Pager {
   /** The overhead of a key, so that empty values do not count as nothing. */
   private static final int KEY_OVERHEAD_BYTES = 64;
 
-  private final GrpcChannel channel;
+  private final Transport channel;
   private Range rest;
   private long remaining;
   private long pageKeys = FIRST_KEYS;
@@ -39,7 +39,7 @@ final class Pager {
    */
   record Page(long revision, List<KeyValue> kvs, boolean isLast) {}
 
-  Pager(GrpcChannel channel, Range range) {
+  Pager(Transport channel, Range range) {
     this.channel = channel;
     this.rest = range;
     this.remaining = range.limit() == 0 ? Long.MAX_VALUE : range.limit();

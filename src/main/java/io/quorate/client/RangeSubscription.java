@@ -2,17 +2,16 @@ package io.quorate.client;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.client.wire.Backoff;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.subscription.StreamSubscription;
+import io.quorate.client.wire.transport.Backoff;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.RangeRequest;
 import io.quorate.proto.etcd.RangeStreamResponse;
 import java.util.List;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +46,7 @@ final class RangeSubscription
     PAGES
   }
 
-  RangeSubscription(Subscriber<? super KeyValue> subscriber, GrpcChannel channel, Range range) {
+  RangeSubscription(Subscriber<? super KeyValue> subscriber, Transport channel, Range range) {
     super(subscriber, channel, RpcMethods.RANGE_STREAM);
     this.range = range;
     this.pager = new Pager(channel, range);
@@ -172,7 +171,7 @@ final class RangeSubscription
       fail(new ClientException.Unavailable("no key after " + emptyAttempts + " attempts: " + text));
     } else {
       channel.schedule(
-          REOPEN_BACKOFF.delayMillis(emptyAttempts, ThreadLocalRandom.current()), work);
+          REOPEN_BACKOFF.delayMillis(emptyAttempts, channel.scheduler().random()), work);
     }
   }
 

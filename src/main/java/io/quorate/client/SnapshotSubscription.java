@@ -2,16 +2,15 @@ package io.quorate.client;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.client.wire.Backoff;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.subscription.StreamSubscription;
+import io.quorate.client.wire.transport.Backoff;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.SnapshotRequest;
 import io.quorate.proto.etcd.SnapshotResponse;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ final class SnapshotSubscription
 
   SnapshotSubscription(
       Subscriber<? super Bytes> subscriber,
-      GrpcChannel channel,
+      Transport channel,
       RpcMethod<SnapshotRequest, SnapshotResponse> method) {
     super(subscriber, channel, method);
     this.checkMillis = Math.max(CHECK_MILLIS_MIN, Math.min(CHECK_MILLIS_MAX, channel.callMillis()));
@@ -119,7 +118,7 @@ final class SnapshotSubscription
       fail(new ClientException.Unavailable("no snapshot after " + attempts + " attempts: " + text));
     } else {
       channel.schedule(
-          REOPEN_BACKOFF.delayMillis(attempts, ThreadLocalRandom.current()), this::openStream);
+          REOPEN_BACKOFF.delayMillis(attempts, channel.scheduler().random()), this::openStream);
     }
   }
 

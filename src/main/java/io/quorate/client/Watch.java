@@ -19,6 +19,12 @@ public record Watch(
   /** The smallest value of {@link #quiet}. */
   public static final Duration QUIET_MIN = Duration.ofMillis(100);
 
+  /**
+   * With this value of {@link #quiet}, an idle watch sends nothing. Its monitor can still request a
+   * bookmark, and the client checks on the member once for all watches of a connection.
+   */
+  public static final Duration QUIET_FOREVER = Duration.ofNanos(Long.MAX_VALUE);
+
   private static final Duration QUIET = Duration.ofSeconds(5);
 
   /** The changes to filter out. */
@@ -52,6 +58,14 @@ public record Watch(
   public interface Monitor {
     /** Ignores all events. */
     Monitor NONE = new Monitor() {};
+
+    /**
+     * The watch begins.
+     *
+     * @param requestBookmark asks the member for its revision; any thread may run it. A member that
+     *     is still sending earlier changes may ignore the request
+     */
+    default void onStart(Runnable requestBookmark) {}
 
     /** The watch has lost its member, so that changes may be late. */
     default void onInterrupted() {}

@@ -2,17 +2,17 @@ package io.quorate.client;
 
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
-import io.quorate.client.wire.Backoff;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.subscription.StreamSubscription;
+import io.quorate.client.wire.transport.Backoff;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.WatchProgressRequest;
 import io.quorate.proto.etcd.WatchRequest;
 import io.quorate.proto.etcd.WatchResponse;
 import java.util.concurrent.Flow.Subscriber;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +24,15 @@ import org.jspecify.annotations.Nullable;
 final class WatchSubscription extends StreamSubscription<WatchSignal, WatchRequest, WatchResponse> {
   /** The most auth tokens that members may reject one after the other; then the watch fails. */
   private static final int REJECTED_TOKENS_MAX = 5;
+
+  /** The longest interval between two checks of the stream. */
+  private static final long CHECK_MILLIS_MAX = 5_000;
+
+  /** The interval at which a watch that has resumed asks whether it is up to date. */
+  private static final long CATCH_UP_MILLIS = 500;
+
+  /** After this silence, a watch that has resumed on a member that was behind begins again. */
+  private static final long BEHIND_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final Backoff REOPEN_BACKOFF = new Backoff(10, 1_000);
   private static final WatchRequest PROGRESS_REQUEST =
@@ -48,7 +57,7 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
 
   WatchSubscription(
       Subscriber<? super WatchSignal> subscriber,
-      GrpcChannel channel,
+      Transport channel,
       Watch watch,
       Watch.Monitor monitor) {
     super(subscriber, channel, RpcMethods.WATCH);
@@ -65,12 +74,13 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
       if (!isActive()) {
         return;
       }
+      monitor.onStart(() -> channel.execute(this::requestProgress));
       if (watch.begin() instanceof Watch.Begin.List) {
         startListing();
       } else {
         openStream();
       }
-      repeat(watch.quiet().toMillis(), this::checkProgress);
+      scheduleChecks();
     });
   }
 
@@ -139,7 +149,7 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
   private void retryLater(Runnable work) {
     WatchCore retried = core;
     channel.schedule(
-        REOPEN_BACKOFF.delayMillis(++failures, ThreadLocalRandom.current()),
+        REOPEN_BACKOFF.delayMillis(++failures, channel.scheduler().random()),
         () -> {
           if (isActive() && core == retried) {
             work.run();
@@ -236,6 +246,7 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
   private void setInterrupted(boolean isNow) {
     if (isInterrupted != isNow && isActive()) {
       isInterrupted = isNow;
+      scheduleChecks();
       if (isNow) {
         monitor.onInterrupted();
       } else {
@@ -258,21 +269,36 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
 
   // Keep-alive.
 
+  private void scheduleChecks() {
+    long millisMax = isInterrupted ? CATCH_UP_MILLIS : CHECK_MILLIS_MAX;
+    repeat(Math.min(millisMax, watch.quiet().toMillis()), this::checkProgress);
+  }
+
   private void checkProgress() {
     GrpcStream<WatchRequest, WatchResponse> active = stream();
-    boolean isQuiet = channel.nanoTime() - lastMessageNanos >= watch.quiet().toNanos();
-    if (isQuiet && isInterrupted && active != null && active.isOpen() && core.isMemberBehind()) {
-      // A member reports no progress before the start revision, but a new watch has its revision.
-      closeStream("the member was behind");
-      openStream();
+    long silence = channel.nanoTime() - lastMessageNanos;
+    boolean isQuiet = silence >= watch.quiet().toNanos();
+    if (active == null) {
       return;
-    }
-    if (active != null && isMessageRequested && isQuiet && active.isReady()) {
-      active.send(PROGRESS_REQUEST);
+    } else if (!active.isOpen()) {
+      setInterrupted(true);
+    } else if (isInterrupted && core.isMemberBehind()) {
+      if (isQuiet || silence >= BEHIND_NANOS_MAX) {
+        // A member reports no progress before the start revision, but a new watch has its revision.
+        closeStream("the member was behind");
+        openStream();
+      }
+    } else if ((isQuiet || isInterrupted) && requestProgress() && isQuiet) {
       active.probe();
     }
-    if (active != null && !active.isOpen()) {
-      setInterrupted(true);
+  }
+
+  private boolean requestProgress() {
+    GrpcStream<WatchRequest, WatchResponse> active = stream();
+    if (active == null || !isMessageRequested || !active.isReady()) {
+      return false;
     }
+    active.send(PROGRESS_REQUEST);
+    return true;
   }
 }

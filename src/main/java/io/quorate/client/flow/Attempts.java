@@ -1,7 +1,7 @@
 package io.quorate.client.flow;
 
 import io.quorate.client.ClientException;
-import io.quorate.client.wire.Backoff;
+import io.quorate.client.wire.transport.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

@@ -68,9 +68,10 @@ public final class Timers {
     var _ = start(delay, executor, work);
   }
 
-  /** Runs {@code work}, which must not block, after {@code delay}. */
-  public static void schedule(Duration delay, Runnable work) {
-    schedule(delay, CALLBACKS, work);
+  /** Runs {@code work}, which must not block, after {@code delay}. The result cancels the timer. */
+  public static Runnable schedule(Duration delay, Runnable work) {
+    Future<?> timer = start(delay, CALLBACKS, work);
+    return () -> timer.cancel(false);
   }
 
   /** Runs {@code onTimeout} unless {@code future} is done {@code within} that time. */

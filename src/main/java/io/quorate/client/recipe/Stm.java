@@ -5,7 +5,7 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.TxnResult;
 import io.quorate.client.flow.Timers;
-import io.quorate.client.wire.Backoff;
+import io.quorate.client.wire.transport.Backoff;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.ChannelSettings.Credentials;
+import io.quorate.client.wire.transport.Transport;
 import io.quorate.proto.etcd.AuthenticateRequest;
 import io.quorate.proto.etcd.AuthenticateResponse;
 import java.util.Objects;
@@ -19,40 +20,43 @@ import org.jspecify.annotations.Nullable;
  * The auth token that calls carry when the client has credentials. Calls whose token has expired
  * share one {@code Authenticate} call for a new one.
  */
-final class AuthTokens {
+public final class AuthTokens {
   /** The token for a cluster that needs none, because authentication is not enabled there. */
   static final String NONE = "";
 
   private final Optional<Credentials> credentials;
-  private final GrpcChannel channel;
+  private final Transport channel;
+  private final Runnable onLogin;
   private final SuppliedSecrets supplied;
   private volatile @Nullable String token;
   private @Nullable CompletableFuture<String> renewal;
 
-  AuthTokens(Optional<Credentials> credentials, GrpcChannel channel) {
+  /** {@code onLogin} runs whenever there is a new token. */
+  public AuthTokens(Optional<Credentials> credentials, Transport channel, Runnable onLogin) {
+    this.onLogin = onLogin;
     this.credentials = credentials;
     this.channel = channel;
     this.supplied = new SuppliedSecrets(channel);
   }
 
   /** Whether the client authenticates at all. */
-  boolean hasCredentials() {
+  public boolean hasCredentials() {
     return credentials.isPresent();
   }
 
   /** Whether a call must wait for the first token. */
-  boolean isMissing() {
+  public boolean isMissing() {
     return token == null && hasCredentials();
   }
 
   /** Uses a token that somebody else has issued. */
   void use(String issued) {
     token = issued;
-    channel.balancer().onLogin();
+    onLogin.run();
   }
 
   /** The token that new calls carry; null without credentials or while there is none. */
-  @Nullable String token() {
+  public @Nullable String token() {
     return token;
   }
 
@@ -60,7 +64,7 @@ final class AuthTokens {
    * Returns a token other than {@code old}. It is the current one if another call has renewed it
    * already, otherwise the result of the renewal in flight or of a new one.
    */
-  CompletionStage<String> renew(@Nullable String old) {
+  public CompletionStage<String> renew(@Nullable String old) {
     return replace(old, true);
   }
 
@@ -94,7 +98,7 @@ final class AuthTokens {
                 String next = failure == null ? issued : NONE;
                 token = next;
                 started.complete(next);
-                channel.balancer().onLogin();
+                onLogin.run();
               } else {
                 if (failure instanceof ClientException.Refused) {
                   token = null;
@@ -137,11 +141,11 @@ final class AuthTokens {
     /** The calls that may hang at a time, each on a thread of its own. */
     private static final int CALLS_MAX = 16;
 
-    private final GrpcChannel channel;
+    private final Transport channel;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final AtomicBoolean isFailing = new AtomicBoolean();
 
-    SuppliedSecrets(GrpcChannel channel) {
+    SuppliedSecrets(Transport channel) {
       this.channel = channel;
     }
 
@@ -152,22 +156,24 @@ final class AuthTokens {
         return CompletableFuture.failedFuture(
             outage("has " + CALLS_MAX + " calls that hang", null));
       }
-      Thread thread =
-          Thread.startVirtualThread(() -> {
-            try {
-              secret.complete(Objects.requireNonNull(source.get(), "it returned null"));
-            } catch (Throwable e) {
-              secret.completeExceptionally(outage("failed: " + e, e));
-            } finally {
-              calls.release();
-            }
-          });
+      Runnable interrupt =
+          channel
+              .scheduler()
+              .spawn(() -> {
+                try {
+                  secret.complete(Objects.requireNonNull(source.get(), "it returned null"));
+                } catch (Throwable e) {
+                  secret.completeExceptionally(outage("failed: " + e, e));
+                } finally {
+                  calls.release();
+                }
+              });
       Optional<Future<?>> timer =
           channel.schedule(
               channel.callMillis(),
               () -> {
                 if (secret.completeExceptionally(outage("has not returned in time", null))) {
-                  thread.interrupt();
+                  interrupt.run();
                 }
               });
       return secret.whenComplete((_, _) -> timer.ifPresent(it -> it.cancel(false)));

@@ -1,11 +1,12 @@
 package io.quorate.client.wire;
 
 import io.quorate.client.ConnectionState;
+import io.quorate.client.wire.transport.Transport;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.Flow;
 
 /** Logs when a client cannot connect and when it can again, other stores, and blocked threads. */
-public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, GrpcChannel.Listener {
+public final class ConnectionLog implements Flow.Subscriber<ConnectionState>, Transport.Listener {
   /** A blocked I/O thread is reported after this time, and then at the interval below. */
   private static final long BLOCKED_MILLIS = 12 * Watchdog.TICK_MILLIS;
 

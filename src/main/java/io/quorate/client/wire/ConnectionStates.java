@@ -22,7 +22,8 @@ public final class ConnectionStates implements Flow.Publisher<ConnectionState> {
     return current;
   }
 
-  void update(Status status, String detail) {
+  /** Reports a new state, unless the channel is closed. */
+  public void update(Status status, String detail) {
     synchronized (this) {
       if (current.status() == Status.CLOSED) {
         return;

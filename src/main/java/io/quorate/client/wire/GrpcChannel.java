@@ -1,12 +1,12 @@
 package io.quorate.client.wire;
 
 import com.google.protobuf.MessageLite;
-import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.CallListener;
 import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState;
-import io.quorate.client.wire.RpcMethod.Idempotency;
+import io.quorate.client.wire.transport.Scheduler;
+import io.quorate.client.wire.transport.Transport;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A gRPC channel to a cluster: unary calls with retries, and streams, over the connections to its
  * members. Thread-safe.
  */
-public final class GrpcChannel implements AutoCloseable {
+public final class GrpcChannel implements Transport {
   /** How long a close waits for the connections to end. */
   private static final long CLOSE_MILLIS_MAX = 1_000;
 
@@ -41,27 +41,12 @@ public final class GrpcChannel implements AutoCloseable {
   private volatile List<CallListener> callListeners = List.of();
   private volatile boolean isClosed;
 
-  /** Something that depends on the client and on its store. */
-  public interface Listener {
-    /** No more calls are possible. Called once or twice, on any thread. */
-    void onChannelClosed();
-
-    /**
-     * The store is another one, in which revisions and leases of the old one mean nothing. Called
-     * on the first I/O thread, before the new store gets any call.
-     */
-    default void onStoreReplaced(String why) {}
-
-    /** An endpoint gets no calls, because it has another store with the same cluster ID. */
-    default void onOtherStore(Endpoint endpoint) {}
-  }
-
   private GrpcChannel(
       ChannelSettings settings, ClientTls tls, IoThreads threads, boolean ownsThreads) {
     this.threads = threads;
     this.ownsThreads = ownsThreads;
     this.deadlines = new Deadlines(threads);
-    this.tokens = new AuthTokens(settings.credentials(), this);
+    this.tokens = new AuthTokens(settings.credentials(), this, () -> balancer().onLogin());
     this.attemptNanos = settings.timeouts().attempt().toNanos();
     this.callNanos = settings.timeouts().call().toNanos();
     Dialer dialer = new Dialer(threads, tls, tokens::token, settings);
@@ -101,27 +86,13 @@ public final class GrpcChannel implements AutoCloseable {
     return channel;
   }
 
-  /**
-   * Calls a method on a ready member, and retries on other members where that is safe.
-   *
-   * @param decode maps the response, on an I/O thread of the client
-   * @return fails with a {@link ClientException}
-   */
-  public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
-      RpcMethod<Q, A> method, Q request, Function<A, R> decode) {
-    return call(method, request, decode, sentNanos -> {});
-  }
-
-  /** As {@link #call}, and tells {@code beforeDecode} when the successful attempt was sent. */
+  @Override
   public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> call(
       RpcMethod<Q, A> method, Q request, Function<A, R> decode, LongConsumer beforeDecode) {
     return begin(method, request, decode, RetryingCall.Limit.DURATION, beforeDecode);
   }
 
-  /**
-   * As {@link #call}, for one page of a read without a deadline. The call timeout starts over
-   * whenever part of the response arrives.
-   */
+  @Override
   public <Q extends MessageLite, A extends MessageLite, R> ClientFuture<R> callForPage(
       RpcMethod<Q, A> method, Q request, Function<A, R> decode) {
     return begin(method, request, decode, RetryingCall.Limit.SILENCE, sentNanos -> {});
@@ -141,17 +112,15 @@ public final class GrpcChannel implements AutoCloseable {
     return new RetryingCall<>(this, method, request, decode, limit, beforeDecode).begin();
   }
 
-  /** Creates a stream; {@link #open} opens it. */
+  @Override
   public <Q extends MessageLite, A extends MessageLite> GrpcStream<Q, A> stream(
       RpcMethod<Q, A> method, GrpcStream.Receiver<Q, A> receiver) {
-    return new GrpcStream<>(receiver, method, balancer);
+    return new MemberStream<>(receiver, method, balancer);
   }
 
-  /**
-   * Opens {@code stream} on a ready member, as soon as there is one. It ends at once if the login
-   * that it needs fails.
-   */
-  public void open(GrpcStream<?, ?> stream) {
+  @Override
+  public void open(GrpcStream<?, ?> created) {
+    MemberStream<?, ?> stream = (MemberStream<?, ?>) created;
     if (!tokens.isMissing()) {
       balancer.enqueue(stream);
       return;
@@ -171,11 +140,7 @@ public final class GrpcChannel implements AutoCloseable {
         });
   }
 
-  /**
-   * Renews the auth token that a member has rejected, unless another call has replaced it already.
-   *
-   * @return false if the client has no user to log in
-   */
+  @Override
   public boolean renewToken(GrpcStream<?, ?> stream) {
     if (!tokens.hasCredentials()) {
       return false;
@@ -184,48 +149,34 @@ public final class GrpcChannel implements AutoCloseable {
     return true;
   }
 
-  /**
-   * What follows a stream that has ended with an error: {@code RETRY}, {@code AUTHENTICATE} if
-   * another stream may try a new auth token, or {@code REFUSED}.
-   */
-  public RetryDecision.Action actionAfter(GrpcStream<?, ?> ended, Code code, String text) {
-    if (text.equals(EtcdError.NO_LEADER.text())) {
-      ended.suspect(text);
-    }
-    return switch (RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action()) {
-      case RETRY -> RetryDecision.Action.RETRY;
-      case AUTHENTICATE ->
-          renewToken(ended) ? RetryDecision.Action.AUTHENTICATE : RetryDecision.Action.REFUSED;
-      case REFUSED, AMBIGUOUS -> RetryDecision.Action.REFUSED;
-    };
-  }
-
-  /** Runs {@code work} on an I/O thread after {@code millis}; never after a close. */
+  @Override
   public Optional<Future<?>> schedule(long millis, Runnable work) {
     return threads.schedule(millis, work);
   }
 
-  /** The time by the {@link ClientClock} of this channel. */
+  @Override
+  public Scheduler scheduler() {
+    return Scheduler.SYSTEM;
+  }
+
+  @Override
   public long nanoTime() {
     return threads.clock().nanoTime();
   }
 
-  /** Runs {@code work} on the first I/O thread; never after a close. */
+  @Override
   public void execute(Runnable work) {
     balancer.execute(work);
   }
 
-  /**
-   * Runs {@code work} repeatedly while an I/O thread is blocked, on other threads and possibly
-   * concurrently. It has no effect on a {@linkplain #openSibling sibling}.
-   */
+  @Override
   public void whileBlocked(Consumer<Watchdog.Stall> work) {
     if (ownsThreads) {
       threads.watchdog().whileBlocked(work);
     }
   }
 
-  /** Adds a listener; tells it at once if the client is closed. */
+  @Override
   public void addListener(Listener listener) {
     listeners.add(listener);
     if (isClosed) {
@@ -233,17 +184,17 @@ public final class GrpcChannel implements AutoCloseable {
     }
   }
 
-  /** Removes a listener that has ended before the client. */
+  @Override
   public void removeListener(Listener listener) {
     listeners.remove(listener);
   }
 
-  /** The time-out of a call, with all its attempts. */
+  @Override
   public long callMillis() {
     return TimeUnit.NANOSECONDS.toMillis(callNanos);
   }
 
-  /** Why each endpoint is not ready, for error messages. */
+  @Override
   public String describeFailures() {
     return balancer.describeFailures();
   }
@@ -279,7 +230,7 @@ public final class GrpcChannel implements AutoCloseable {
     return all.isEmpty() ? null : new ObservedCall(all, method.name());
   }
 
-  /** Whether the channel can reach its cluster. */
+  @Override
   public ConnectionStates states() {
     return balancer.states();
   }
@@ -304,15 +255,11 @@ public final class GrpcChannel implements AutoCloseable {
     return attemptNanos;
   }
 
-  /** Whether the channel was closed. */
+  @Override
   public boolean isClosed() {
     return isClosed;
   }
 
-  /**
-   * Ends everything in flight with {@link ClientException.Closed}. Blocks until all connections and
-   * threads have ended, unless the caller is one of those threads.
-   */
   @Override
   public void close() {
     synchronized (listeners) {

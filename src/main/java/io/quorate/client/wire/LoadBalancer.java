@@ -6,6 +6,7 @@ import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.eligibility.Eligibility.State;
 import io.quorate.client.wire.eligibility.KnownStore;
 import io.quorate.client.wire.eligibility.ReplacementDetector;
+import io.quorate.client.wire.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,7 +73,7 @@ final class LoadBalancer {
   private volatile String lastFailures = "no endpoint was dialled yet";
   private List<Endpoint> configuredEndpoints;
   private final AuthTokens tokens;
-  private final Collection<GrpcChannel.Listener> listeners;
+  private final Collection<Transport.Listener> listeners;
   private final ConnectionStates states = new ConnectionStates();
   private KnownStore store = new KnownStore(0);
   private ReplacementDetector detector = new ReplacementDetector();
@@ -104,7 +105,7 @@ final class LoadBalancer {
       Dialer dialer,
       ChannelSettings settings,
       AuthTokens tokens,
-      Collection<GrpcChannel.Listener> listeners) {
+      Collection<Transport.Listener> listeners) {
     this.configuredEndpoints = settings.endpoints();
     this.tokens = tokens;
     this.listeners = listeners;
@@ -272,7 +273,7 @@ final class LoadBalancer {
     if (call.method().isUrgent()) {
       return pendingUrgent;
     }
-    return call instanceof GrpcStream ? pendingStreams : pendingCalls;
+    return call instanceof MemberStream ? pendingStreams : pendingCalls;
   }
 
   private static boolean hasRoom(Queue<PendingCall> pending) {
@@ -439,7 +440,7 @@ final class LoadBalancer {
   /** Returns false if {@code call} has to wait. */
   private boolean tryStart(PendingCall call) {
     Subchannel picked = pick(call.method(), null);
-    if (picked != null && call instanceof GrpcStream && !picked.hasRoomFor(call.method())) {
+    if (picked != null && call instanceof MemberStream && !picked.hasRoomFor(call.method())) {
       return tryStartBeside(picked, call);
     }
     return tryStartOn(picked, call);

@@ -14,6 +14,7 @@ import io.quorate.client.wire.eligibility.Eligibility.View;
 import io.quorate.client.wire.eligibility.KnownStore;
 import io.quorate.client.wire.eligibility.Step;
 import io.quorate.client.wire.eligibility.StoreIdentity;
+import io.quorate.client.wire.transport.Backoff;
 import io.quorate.proto.etcd.Member;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
@@ -351,7 +352,7 @@ final class Prober {
   private void watchHealth() {
     if (health == null && isCurrent() && subchannel.hasRoomForHealth()) {
       health = new HealthListener();
-      new GrpcStream<>(health, RpcMethods.HEALTH, balancer).startOn(subchannel, http);
+      new MemberStream<>(health, RpcMethods.HEALTH, balancer).startOn(subchannel, http);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import io.quorate.client.wire.eligibility.Eligibility.State;
+import io.quorate.client.wire.transport.Backoff;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

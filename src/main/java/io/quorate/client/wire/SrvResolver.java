@@ -1,6 +1,7 @@
 package io.quorate.client.wire;
 
 import io.quorate.client.wire.ChannelSettings.SrvQuery;
+import io.quorate.client.wire.transport.Backoff;
 import io.quorate.net.dns.DnsException;
 import io.quorate.net.dns.SrvClients;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package io.quorate.client.wire;
 
 import com.google.protobuf.MessageLite;
 import io.quorate.client.wire.eligibility.Eligibility.Verdict;
+import io.quorate.client.wire.transport.Backoff;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;

@@ -40,7 +40,7 @@ final class Subchannel {
   private final boolean isOverflow;
 
   /** The open streams, including the health stream. Unary calls and probes are not tracked. */
-  private final Set<GrpcStream<?, ?>> streams = new HashSet<>();
+  private final Set<MemberStream<?, ?>> streams = new HashSet<>();
 
   /** Whether {@link #guardWatches} is scheduled. At most one such timer is pending. */
   private boolean isGuardingWatches;
@@ -208,7 +208,7 @@ final class Subchannel {
     return !streams.isEmpty();
   }
 
-  void addStream(GrpcStream<?, ?> stream) {
+  void addStream(MemberStream<?, ?> stream) {
     streams.add(stream);
     if (stream.isWatch() && !isGuardingWatches) {
       isGuardingWatches = true;
@@ -218,7 +218,7 @@ final class Subchannel {
 
   /** A paused member looks like one without events, so it is probed if its watches could move. */
   private void guardWatches() {
-    isGuardingWatches = streams.stream().anyMatch(GrpcStream::isWatch);
+    isGuardingWatches = streams.stream().anyMatch(MemberStream::isWatch);
     if (!isGuardingWatches) {
       return;
     }
@@ -234,12 +234,12 @@ final class Subchannel {
     balancer.schedule(millis, this::guardWatches);
   }
 
-  void removeStream(GrpcStream<?, ?> stream) {
+  void removeStream(MemberStream<?, ?> stream) {
     streams.remove(stream);
     balancer.onStreamEnded();
   }
 
-  void cancelStreams(Predicate<GrpcStream<?, ?>> which, String why) {
+  void cancelStreams(Predicate<MemberStream<?, ?>> which, String why) {
     streams.stream().filter(which).toList().forEach(stream -> stream.cancel(why));
   }
 
@@ -247,7 +247,7 @@ final class Subchannel {
   void evictStreams(Http2ClientConnection http, String why) {
     boolean canMove = balancer.hasAlternativeTo(this);
     if (canMove || eligibility.failedProbes() >= FAILED_PROBES_MAX) {
-      List<GrpcStream<?, ?>> all = List.copyOf(streams);
+      List<MemberStream<?, ?>> all = List.copyOf(streams);
       long since = balancer.nanoTime() - Prober.PROBE_NANOS_MAX;
       http.execute(() -> {
         if (canMove || http.isSilentFor(http.uploadNanos())) {

@@ -4,9 +4,9 @@ import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.client.ClientException;
 import io.quorate.client.flow.BufferedSubscription;
-import io.quorate.client.wire.GrpcChannel;
 import io.quorate.client.wire.GrpcStream;
 import io.quorate.client.wire.RpcMethod;
+import io.quorate.client.wire.transport.Transport;
 import java.util.Optional;
 import java.util.concurrent.Flow.Subscriber;
 import java.util.concurrent.Future;
@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * ignored. Its state changes on the first I/O thread of the client.
  */
 public abstract class StreamSubscription<T, Q extends MessageLite, A extends MessageLite>
-    extends BufferedSubscription<T> implements GrpcChannel.Listener {
-  protected final GrpcChannel channel;
+    extends BufferedSubscription<T> implements Transport.Listener {
+  protected final Transport channel;
   private final RpcMethod<Q, A> method;
   private @Nullable GrpcStream<Q, A> stream;
   private Optional<Future<?>> nextCheck = Optional.empty();
 
   protected StreamSubscription(
-      Subscriber<? super T> subscriber, GrpcChannel channel, RpcMethod<Q, A> method) {
+      Subscriber<? super T> subscriber, Transport channel, RpcMethod<Q, A> method) {
     super(subscriber);
     this.channel = channel;
     this.method = method;
@@ -78,15 +78,16 @@ public abstract class StreamSubscription<T, Q extends MessageLite, A extends Mes
     }
   }
 
-  /** Runs {@code check} at an interval, until the subscription ends. Call it once. */
+  /** Runs {@code check} at an interval, until the subscription ends or the next call. */
   protected final void repeat(long millis, Runnable check) {
+    nextCheck.ifPresent(earlier -> earlier.cancel(false));
     nextCheck =
         channel.schedule(
             millis,
             () -> {
               if (isActive()) {
-                check.run();
                 repeat(millis, check);
+                check.run();
               }
             });
   }

@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.transport;
 
 import java.util.random.RandomGenerator;
 

@@ -1,4 +1,4 @@
-package io.quorate.client.wire;
+package io.quorate.client.wire.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
