@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -99,10 +100,24 @@ public final class Connection implements AutoCloseable {
       return;
     }
     try {
-      await(channel.login(), within);
+      await(logIn(System.nanoTime(), within), within);
     } catch (CommandException e) {
       throw e.with(Exit.BAD_CONNECTION);
     }
+  }
+
+  /** Repeats the login if it has more time than one request. */
+  private CompletionStage<String> logIn(long beginNanos, Duration within) {
+    if (within.compareTo(limits.timeout()) <= 0) {
+      return channel.login();
+    }
+    return channel
+        .login()
+        .exceptionallyCompose(failure ->
+            failure instanceof ClientException.Unavailable
+                    && System.nanoTime() - beginNanos < within.toNanos()
+                ? logIn(beginNanos, within)
+                : CompletableFuture.failedFuture(failure));
   }
 
   /** The channel, for streams. */
