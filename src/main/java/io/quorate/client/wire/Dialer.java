@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens connections: TCP or a Unix domain socket, TLS if the endpoint has it, then HTTP/2. */
 final class Dialer {
-  /** The longest time from dialling to the SETTINGS frame of the server. */
-  static final int DIAL_MILLIS_MAX = 2_000;
-
   /** The most threads of one client that wait for DNS, for files or for an SSLContext. */
   private static final int LOOKUPS_MAX = 64;
 
@@ -82,6 +79,7 @@ final class Dialer {
 
   /**
    * Starts to connect to {@code endpoint}; {@code listener} is told the state of the connection.
+   * The dial has no time limit of its own, and ends when the connection is closed.
    */
   Http2ClientConnection dial(Endpoint endpoint, Http2ClientConnection.Listener listener) {
     EventLoop loop = threads.nextLoop();
@@ -143,8 +141,10 @@ final class Dialer {
     private void connect(List<SocketAddress> addresses, Optional<ClientTls.Handshake> handshake) {
       if (!connection.isClosed()) {
         Consumer<Channel> install = channel -> install(channel, handshake);
-        new TcpDial(loop, threads.clock(), threads.channelType(), install, this::fail)
-            .start(addresses);
+        TcpDial tcp =
+            new TcpDial(loop, threads.clock(), threads.channelType(), install, this::fail);
+        connection.onDialling(tcp);
+        tcp.start(addresses);
       }
     }
 
@@ -155,7 +155,7 @@ final class Dialer {
       }
       if (handshake.isPresent()) {
         SslHandler handler = new RenewingSslHandler(handshake.get().engine());
-        handler.setHandshakeTimeoutMillis(DIAL_MILLIS_MAX);
+        handler.setHandshakeTimeoutMillis(0);
         channel.pipeline().addLast(handler);
       } else {
         channel.pipeline().addLast(new WriteBatcher());

@@ -50,8 +50,9 @@ public interface GrpcStream<Q extends MessageLite, A extends MessageLite> {
 
   /**
    * Suspects the member and cancels the stream because a response is late, unless a new stream
-   * would only wait longer: earlier responses are still arriving, or the connection to the only
-   * ready member is congested. Call it repeatedly while the response is missing.
+   * would only wait longer: earlier responses are still arriving, all links are slow, or the
+   * connection to the only ready member is congested. Call it repeatedly while the response is
+   * missing.
    */
   void cancelIfStalled(String why);
 

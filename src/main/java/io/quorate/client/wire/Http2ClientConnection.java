@@ -59,6 +59,7 @@ final class Http2ClientConnection {
   private final EventLoop loop;
   private final ClientClock clock;
   private @Nullable ChannelHandlerContext context;
+  private @Nullable TcpDial dial;
   private boolean isReading;
   private boolean isReady;
   private boolean isDraining;
@@ -190,12 +191,16 @@ final class Http2ClientConnection {
 
   // On the event loop.
 
-  /** Closes a connection that has not become ready in time. */
-  void closeAsTooSlow() {
-    close(
-        context == null
-            ? "no address of it accepted a connection in time"
-            : "it accepts connections but does not answer");
+  /** Closing the connection aborts {@code tcp}. */
+  void onDialling(TcpDial tcp) {
+    dial = tcp;
+  }
+
+  /** Why a connection has not become ready in time. */
+  String describeDelay() {
+    return context == null
+        ? "no address of it accepted a connection in time"
+        : "it accepts connections but does not answer";
   }
 
   boolean isClosed() {
@@ -487,6 +492,8 @@ final class Http2ClientConnection {
     ChannelHandlerContext ctx = context;
     if (ctx != null) {
       var _ = ctx.channel().close();
+    } else if (dial != null) {
+      dial.abort();
     }
     listener.onClosed(this, why);
   }

@@ -41,6 +41,12 @@ final class LoadBalancer {
   /** Long enough for a member that is alive to be redialled and to respond to a probe. */
   private static final long SILENCE_MILLIS_MAX = 4_000;
 
+  /** The responses that this takes on a slow link, at two round trips each. */
+  private static final int SILENCE_RESPONSES_MAX = 4;
+
+  /** An overdue dial or probe may go on for the call timeout, and at least for this long. */
+  private static final long OVERDUE_MILLIS_MIN = 20_000;
+
   /** The interval at which the ready members are asked for the member list. */
   private static final long MEMBER_SYNC_MILLIS = 30_000;
 
@@ -50,6 +56,7 @@ final class LoadBalancer {
   private final Dialer dialer;
   private final boolean syncsMembers;
   private final long watchSilenceMillis;
+  private final long overdueMillisMax;
   private final Map<Endpoint, Subchannel> subchannels = new LinkedHashMap<>();
   private final Queue<PendingCall> pendingUrgent = new ArrayDeque<>();
   private final Queue<PendingCall> pendingCalls = new ArrayDeque<>();
@@ -113,6 +120,7 @@ final class LoadBalancer {
     this.dialer = dialer;
     this.watchSilenceMillis =
         Math.max(Prober.PROBE_MILLIS_MAX, settings.timeouts().attempt().toMillis() / 2);
+    this.overdueMillisMax = Math.max(OVERDUE_MILLIS_MIN, settings.timeouts().call().toMillis());
     this.syncsMembers = settings.routing() == ChannelSettings.Routing.MEMBER_LIST;
   }
 
@@ -134,10 +142,15 @@ final class LoadBalancer {
       schedule(
           MEMBER_SYNC_MILLIS,
           () -> {
-            List.copyOf(subchannels.values()).forEach(Subchannel::probe);
+            probeAll();
             scheduleMemberSync();
           });
     }
+  }
+
+  /** Probes the ready members. Thread-safe. */
+  void probeAll() {
+    execute(() -> List.copyOf(subchannels.values()).forEach(Subchannel::probe));
   }
 
   /** Replaces the configured endpoints. Advertised ones stay if the new ones allow them. */
@@ -191,6 +204,23 @@ final class LoadBalancer {
   /** The silence after which a member with watches is probed. */
   long watchSilenceMillis() {
     return watchSilenceMillis;
+  }
+
+  /** How long an overdue dial or probe may go on beside those that replace it. */
+  long overdueMillisMax() {
+    return overdueMillisMax;
+  }
+
+  /**
+   * How long the client waits for {@code subchannel} because of a slow link. A slow member gets no
+   * more time than a ready one that is faster. Thread-safe.
+   */
+  long patienceMillisFor(Subchannel subchannel) {
+    long millis = subchannel.patienceMillis();
+    for (Subchannel each : ready) {
+      millis = Math.min(millis, each.patienceMillis());
+    }
+    return millis;
   }
 
   /** Whether another subchannel leads to a voter, or may be about to. */
@@ -370,8 +400,16 @@ final class LoadBalancer {
       join(next);
     } else if (!next.equals(presumed)) {
       presumed = next;
-      schedule(SILENCE_MILLIS_MAX, () -> joinIfStillPresumed(next));
+      schedule(silenceMillisMax(), () -> joinIfStillPresumed(next));
     }
+  }
+
+  private long silenceMillisMax() {
+    long millis = SILENCE_MILLIS_MAX;
+    for (Subchannel each : subchannels.values()) {
+      millis = Math.max(millis, SILENCE_RESPONSES_MAX * each.patienceMillis());
+    }
+    return millis;
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal one was presumed later, and has its own timer.

@@ -3,6 +3,7 @@ package io.quorate.client.wire;
 import com.google.protobuf.MessageLite;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.proto.health.HealthCheckRequest;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class MemberStream<Q extends MessageLite, A extends MessageLite>
     /** A request that was sent after the stream had stalled, and that needs no work. */
     private @Nullable MemberProbe<?, ?> marker;
 
+    /** Since when the stream is stalled on a slow link. */
+    private OptionalLong stalledNanos = OptionalLong.empty();
+
     OpenExchange(Subchannel subchannel, Http2ClientConnection connection) {
       super(method);
       this.subchannel = subchannel;
@@ -53,6 +57,23 @@ final class MemberStream<Q extends MessageLite, A extends MessageLite>
     @Override
     void onData(long nowNanos) {
       marker = null;
+      stalledNanos = OptionalLong.empty();
+    }
+
+    /**
+     * Whether a slow link may explain the stall, so that another member would be no faster. The
+     * members are then probed, since they may have been slow only once.
+     */
+    private boolean mayBeUnderWay() {
+      long now = balancer.nanoTime();
+      long nanos = DELIVERING_NANOS + now - stalledNanos.orElse(now);
+      boolean isEarly =
+          TimeUnit.NANOSECONDS.toMillis(nanos) < balancer.patienceMillisFor(subchannel);
+      if (isEarly && stalledNanos.isEmpty()) {
+        stalledNanos = OptionalLong.of(now);
+        balancer.probeAll();
+      }
+      return isEarly;
     }
 
     /** Whether the server has answered a later request, so that the link is not what is slow. */
@@ -169,6 +190,7 @@ final class MemberStream<Q extends MessageLite, A extends MessageLite>
       current.connection.execute(() -> {
         if (!current.isOver()
             && !current.hasReceivedSince(balancer.nanoTime() - DELIVERING_NANOS)
+            && !current.mayBeUnderWay()
             && (balancer.hasAlternativeTo(current.subchannel) || current.isOvertaken())) {
           suspect(why);
           cancel(why);

@@ -35,12 +35,17 @@ import org.jspecify.annotations.Nullable;
  * Questions the member on one connection: carries out the steps of its {@link Eligibility}, and
  * reports their results to it. Only the result of the latest probe is reported, and none after the
  * connection is lost. Runs on the first I/O thread of the client.
+ *
+ * <p>The oldest probe that has timed out stays in flight. If its link is only slow, its response
+ * shows how much time the later ones need.
  */
 final class Prober {
-  /** How long a probe may take. */
+  /** How long a probe may take on a fast link. */
   static final long PROBE_MILLIS_MAX = 1_000;
 
   static final long PROBE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(PROBE_MILLIS_MAX);
+
+  static final String TOO_LATE = "it did not respond to a probe in time";
 
   /** Reports the member's own revision, and needs no permission. */
   private static final TxnRequest LOCAL_REVISION = TxnRequest.getDefaultInstance();
@@ -83,6 +88,9 @@ final class Prober {
    * is pending, and equal otherwise.
    */
   private int answeredProbe;
+
+  /** The probe that stays in flight after its timeout. Confined to the loop of the connection. */
+  private @Nullable MemberProbe<?, ?> overdue;
 
   private record Answer(Probe probe, List<Member> members, Route route) {}
 
@@ -250,11 +258,15 @@ final class Prober {
       return;
     }
     token = balancer.tokens().token();
+    long sentNanos = balancer.nanoTime();
     MemberProbe<Q, A> probe =
         new MemberProbe<>(
             method,
             request,
             (response, code, text) -> {
+              if (response != null || isRefusal(code, text)) {
+                subchannel.onRoundTrip(balancer.nanoTime() - sentNanos);
+              }
               if (response != null) {
                 ifLatest(number, () -> onResponse.accept(response));
               } else {
@@ -262,13 +274,13 @@ final class Prober {
               }
             });
     http.start(probe);
-    balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
+    balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe, number, sentNanos));
   }
 
   /** Reports the result of a probe unless a later one was sent or scheduled. Thread-safe. */
   private void ifLatest(int number, Runnable report) {
     balancer.execute(() -> {
-      if (isCurrent() && lastProbe == number) {
+      if (isCurrent() && lastProbe == number && answeredProbe != number) {
         answeredProbe = number;
         report.run();
       }
@@ -276,29 +288,42 @@ final class Prober {
   }
 
   /**
-   * A member that is ready, or the only one, gets more time while it still sends other data: then
-   * it is only busy.
+   * A member gets more time on a slow link. One that is ready, or the only one, also gets more
+   * while it still sends other data: then it is only busy.
    */
-  private void enforceTimeout(MemberProbe<?, ?> probe) {
+  private void enforceTimeout(MemberProbe<?, ?> probe, int number, long sentNanos) {
     boolean mayBeBusy =
         subchannel.is(State.READY)
             || (eligibility.isMember() && !balancer.hasAlternativeTo(subchannel));
+    boolean mayStay = subchannel.hasSpareStream();
     http.execute(() -> {
       if (probe.isOver()) {
         return;
       }
-      if (mayBeBusy && !http.isSilentFor(PROBE_NANOS_MAX)) {
-        balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe));
+      long millis = TimeUnit.NANOSECONDS.toMillis(balancer.nanoTime() - sentNanos);
+      if (millis < balancer.patienceMillisFor(subchannel)
+          || (mayBeBusy && !http.isSilentFor(PROBE_NANOS_MAX))) {
+        balancer.schedule(PROBE_MILLIS_MAX, () -> enforceTimeout(probe, number, sentNanos));
+      } else if (mayStay && (overdue == null || overdue.isOver())) {
+        overdue = probe;
+        balancer.schedule(
+            balancer.overdueMillisMax(), () -> http.execute(() -> http.cancel(probe, TOO_LATE)));
+        ifLatest(number, () -> onProbeFailed(Code.CANCELLED, TOO_LATE));
       } else {
-        http.cancel(probe, "it did not respond to a probe in time");
+        http.cancel(probe, TOO_LATE);
       }
     });
   }
 
+  private static RetryDecision.Action actionAfter(Code code, String text) {
+    return RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action();
+  }
+
+  private static boolean isRefusal(Code code, String text) {
+    return RetryDecision.isEtcdError(text) && actionAfter(code, text) != RetryDecision.Action.RETRY;
+  }
+
   private void onProbeFailed(Code code, String text) {
-    RetryDecision.Action action =
-        RetryDecision.of(code, text, true, Idempotency.IDEMPOTENT).action();
-    boolean isRefused = RetryDecision.isEtcdError(text) && action != RetryDecision.Action.RETRY;
     // etcd holds a request until it has applied the entry that issued the token. For a token of a
     // replaced store, that may be never.
     boolean mayBeHeld =
@@ -308,12 +333,12 @@ final class Prober {
             && !eligibility.hasLoggedIn()
             && !balancer.hasReadyMembers();
     boolean mayLogIn = !eligibility.isIdentified() && balancer.tokens().hasCredentials();
-    boolean isTokenRejected = action == RetryDecision.Action.AUTHENTICATE;
+    boolean isTokenRejected = actionAfter(code, text) == RetryDecision.Action.AUTHENTICATE;
     if (mayLogIn && isTokenRejected) {
       run(eligibility.onTokenRejected(text, balancer.hasReadyMembers()));
     } else if (mayLogIn && mayBeHeld) {
       run(eligibility.onProbeHeld(text));
-    } else if (isRefused) {
+    } else if (isRefusal(code, text)) {
       if (isTokenRejected && eligibility.hasKnownRevision()) {
         renewForMemberSync(token);
       }

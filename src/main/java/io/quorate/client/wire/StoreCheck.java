@@ -22,10 +22,12 @@ import java.util.function.Consumer;
  * <p>Runs on the first I/O thread of the client.
  */
 final class StoreCheck {
-  /** How long the lease remains if the client cannot revoke it. */
-  private static final long TTL_SECONDS = 10;
-
+  /** How long a step may take on a fast link. */
   private static final long STEP_MILLIS_MAX = 5_000;
+
+  /** The lease remains for the time of this many steps if the client cannot revoke it. */
+  private static final int TTL_STEPS = 2;
+
   private static final MemberListRequest LINEARIZABLE =
       MemberListRequest.newBuilder().setLinearizable(true).build();
 
@@ -34,6 +36,7 @@ final class StoreCheck {
   private final Route candidate;
   private final Consumer<Verdict> onVerdict;
   private final long lease;
+  private final long stepMillis;
 
   /** Runs the checks of one candidate: one at a time, with back-off after an inconclusive one. */
   static final class Pacer {
@@ -119,6 +122,7 @@ final class StoreCheck {
     this.candidate = candidate;
     this.onVerdict = onVerdict;
     this.lease = balancer.random().nextLong(1, Long.MAX_VALUE);
+    this.stepMillis = Math.max(STEP_MILLIS_MAX, balancer.patienceMillisFor(candidate.subchannel()));
   }
 
   /** Whether the addresses leave a doubt that {@code candidate} has the store of {@code ready}. */
@@ -139,10 +143,11 @@ final class StoreCheck {
   }
 
   private void start() {
+    long ttlSeconds = TimeUnit.MILLISECONDS.toSeconds(TTL_STEPS * stepMillis);
     ask(
         witness,
         RpcMethods.LEASE_GRANT,
-        LeaseGrantRequest.newBuilder().setID(lease).setTTL(TTL_SECONDS).build(),
+        LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlSeconds).build(),
         granted -> awaitGrant(),
         this::onNotGranted);
   }
@@ -203,8 +208,6 @@ final class StoreCheck {
                 balancer.execute(response == null ? onFailure : () -> onResponse.accept(response)));
     Http2ClientConnection http = route.http();
     http.start(probe);
-    balancer.schedule(
-        STEP_MILLIS_MAX,
-        () -> http.execute(() -> http.cancel(probe, "it did not respond to a probe in time")));
+    balancer.schedule(stepMillis, () -> http.execute(() -> http.cancel(probe, Prober.TOO_LATE)));
   }
 }

@@ -27,6 +27,9 @@ final class Subchannel {
   /** With fewer free streams, health reports and renewals would leave none for calls. */
   private static final int FREE_STREAMS_MIN = 3;
 
+  /** A response is late after this many round trips. */
+  private static final int ROUND_TRIPS_MAX = 2;
+
   private final Endpoint endpoint;
   private final LoadBalancer balancer;
   private final KnownStore store;
@@ -47,6 +50,9 @@ final class Subchannel {
 
   /** The prober of the established connection; null while there is none. */
   private @Nullable Prober prober;
+
+  /** How long the latest probe took, or the dial if no probe has been answered since. */
+  private volatile long roundTripNanos;
 
   Subchannel(Endpoint endpoint, Dialer dialer, LoadBalancer balancer, KnownStore store) {
     this(endpoint, dialer, balancer, store, false);
@@ -127,7 +133,17 @@ final class Subchannel {
     reconnector.dial();
   }
 
-  void onConnected(Http2ClientConnection http) {
+  /** How long the member may need to respond, judging by its latest response. Thread-safe. */
+  long patienceMillis() {
+    return ROUND_TRIPS_MAX * TimeUnit.NANOSECONDS.toMillis(roundTripNanos);
+  }
+
+  void onRoundTrip(long nanos) {
+    roundTripNanos = nanos;
+  }
+
+  void onConnected(Http2ClientConnection http, long dialNanos) {
+    roundTripNanos = dialNanos;
     prober = new Prober(this, http, balancer);
     run(eligibility.onConnected());
   }
@@ -201,7 +217,11 @@ final class Subchannel {
   }
 
   boolean hasRoomForHealth() {
-    return !isOverflow && streamsMax() - streams.size() >= FREE_STREAMS_MIN;
+    return !isOverflow && hasSpareStream();
+  }
+
+  boolean hasSpareStream() {
+    return streamsMax() - streams.size() >= FREE_STREAMS_MIN;
   }
 
   boolean hasStreams() {

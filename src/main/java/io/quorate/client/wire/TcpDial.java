@@ -45,7 +45,7 @@ final class TcpDial {
   private final List<String> reasons = new ArrayList<>();
 
   /**
-   * Exactly one of the two consumers is called, unless the loop ends before.
+   * Exactly one of the two consumers is called, unless the dial is aborted or the loop ends before.
    *
    * @param onConnected gets the channel before anything is read from it
    * @param onFailed gets the reasons, if no address has accepted
@@ -69,6 +69,16 @@ final class TcpDial {
     tryNext();
   }
 
+  /** Gives up the addresses that have not accepted yet. */
+  void abort() {
+    List<Channel> losers = List.copyOf(pending);
+    pending.clear();
+    untried.clear();
+    for (Channel loser : losers) {
+      var _ = loser.close();
+    }
+  }
+
   private void tryNext() {
     SocketAddress next = untried.poll();
     if (next == null) {
@@ -89,15 +99,10 @@ final class TcpDial {
 
   private void onEnd(ChannelFuture attempt) {
     if (!pending.remove(attempt.channel())) {
-      return; // another address has won
+      return; // another address has won, or the dial was aborted
     }
     if (attempt.isSuccess()) {
-      List<Channel> losers = List.copyOf(pending);
-      pending.clear();
-      untried.clear();
-      for (Channel loser : losers) {
-        var _ = loser.close();
-      }
+      abort();
       onConnected.accept(attempt.channel());
       return;
     }
@@ -124,7 +129,7 @@ final class TcpDial {
         .group(loop)
         .channel(type)
         .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Dialer.DIAL_MILLIS_MAX)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, 0)
         .option(ChannelOption.SO_KEEPALIVE, true)
         .handler(
             new ChannelInitializer<>() {
