@@ -11,7 +11,7 @@
   <!-- The packages that programs use, and the types of base in their signatures. -->
   <patternset id="client.api"
               includes="io/quorate/client/** io/quorate/base/Bytes.java io/quorate/base/EtcdError.java"
-              excludes="io/quorate/client/flow/** io/quorate/client/wire/**"/>
+              excludes="io/quorate/client/flow/** io/quorate/client/wire/** io/quorate/client/driver/** io/quorate/client/recipe/core/**"/>
   <patternset id="server.api" includes="io/quorate/chaos/junit/* io/quorate/embedded/* io/quorate/junit/*">
     <patternset refid="client.api"/>
   </patternset>

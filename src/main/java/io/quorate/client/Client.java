@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.codec.Codec;
 import io.quorate.client.codec.TypedClient;
+import io.quorate.client.driver.Driver;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.transport.Transport;
@@ -34,17 +35,23 @@ import java.util.stream.Stream;
 public final class Client implements AutoCloseable {
   private final Transport channel;
   private final LeaseRenewer leaseRenewer;
+  private final Driver driver;
   private final Namespace namespace;
   private final Leases leases;
   private final Cluster cluster;
   private final Maintenance maintenance;
   private final Auth auth;
 
-  Client(Transport channel) {
-    this(channel, new LeaseRenewer(channel), Namespace.NONE);
+  static {
+    Driver.locateWith(client -> client.driver);
   }
 
-  private Client(Transport channel, LeaseRenewer leaseRenewer, Namespace namespace) {
+  Client(Transport channel) {
+    this(channel, new LeaseRenewer(channel), new Driver(channel), Namespace.NONE);
+  }
+
+  private Client(Transport channel, LeaseRenewer leaseRenewer, Driver driver, Namespace namespace) {
+    this.driver = driver;
     this.channel = channel;
     this.leaseRenewer = leaseRenewer;
     this.namespace = namespace;
@@ -125,7 +132,7 @@ public final class Client implements AutoCloseable {
    * closes both, and a view that is no longer needed can simply be dropped.
    */
   public Client namespace(Bytes prefix) {
-    return new Client(channel, leaseRenewer, namespace.nested(prefix));
+    return new Client(channel, leaseRenewer, driver, namespace.nested(prefix));
   }
 
   /** As {@link #namespace(Bytes)}, with a prefix in UTF-8. No separator is added. */

@@ -32,7 +32,7 @@ final class StableApi {
   private static final String ROOT = "io.quorate.";
   private static final Pattern STABLE =
       Pattern.compile(
-          "io\\.quorate\\.(client(?!\\.(wire|flow)\\.)\\..*"
+          "io\\.quorate\\.(client(?!\\.(wire|flow|driver|recipe\\.core)\\.)\\..*"
               + "|(embedded|junit|chaos\\.junit)\\.[A-Z].*)");
   private static final Pattern OWN_TYPE = Pattern.compile("io\\.quorate\\.[\\w.$]+");
   private static final Pattern PACKAGE = Pattern.compile("\\b(io\\.quorate|java(\\.[a-z]+)+)\\.");

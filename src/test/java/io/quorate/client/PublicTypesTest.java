@@ -27,7 +27,7 @@ class PublicTypesTest {
   private static final List<String> SEEN =
       List.of("java.", "javax.net.ssl.", "io.quorate.client.", "io.quorate.base.");
   private static final List<String> INNER =
-      List.of("wire", "pekko", "micrometer", "opentelemetry", "spring");
+      List.of("wire", "driver", "pekko", "micrometer", "opentelemetry", "spring");
 
   private static List<Class<?>> publicTypes() throws IOException, URISyntaxException {
     Path root = Path.of(Client.class.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -37,7 +37,7 @@ class PublicTypesTest {
           .filter(path -> !INNER.contains(packageDir.relativize(path).getName(0).toString()))
           .map(path -> root.relativize(path).toString().replace('/', '.'))
           .map(name -> name.substring(0, name.length() - ".class".length()))
-          .filter(name -> !name.endsWith("package-info"))
+          .filter(name -> !name.endsWith("package-info") && !name.contains(".recipe.core."))
           .<Class<?>>map(PublicTypesTest::load)
           .filter(PublicTypesTest::isPublic)
           .toList();
@@ -118,7 +118,8 @@ class PublicTypesTest {
   }
 
   private static boolean isAllowed(String name) {
-    return SEEN.stream().anyMatch(name::startsWith) && !name.startsWith("io.quorate.client.wire.");
+    return SEEN.stream().anyMatch(name::startsWith)
+        && !name.matches("io\\.quorate\\.client\\.(wire|driver|recipe\\.core)\\..*");
   }
 
   @Test

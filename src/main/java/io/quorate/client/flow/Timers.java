@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * most a time limit and a back-off, which bounds the queues. Thread-safe.
  */
 public final class Timers {
-  /** The most threads of a pool, and so the number of blocked tasks that stop it. */
+  /** The most threads that run tasks, and so the number of blocked tasks that stop them. */
   private static final int THREADS_MAX = 16;
 
   private static final long IDLE_SECONDS_MAX = 2;
@@ -38,8 +38,7 @@ public final class Timers {
     return timer;
   }
 
-  /** A separate pool, for tasks that may block. It needs no closing. */
-  public static Executor pool(String name) {
+  private static Executor pool(String name) {
     var pool =
         new ThreadPoolExecutor(
             THREADS_MAX,
@@ -63,25 +62,20 @@ public final class Timers {
     };
   }
 
-  /** Runs {@code work} on {@code executor} after {@code delay}. */
-  public static void schedule(Duration delay, Executor executor, Runnable work) {
-    var _ = start(delay, executor, work);
-  }
-
   /** Runs {@code work}, which must not block, after {@code delay}. The result cancels the timer. */
   public static Runnable schedule(Duration delay, Runnable work) {
-    Future<?> timer = start(delay, CALLBACKS, work);
+    Future<?> timer = start(delay, work);
     return () -> timer.cancel(false);
   }
 
   /** Runs {@code onTimeout} unless {@code future} is done {@code within} that time. */
   public static void limit(CompletableFuture<?> future, Duration within, Runnable onTimeout) {
-    Future<?> timer = start(within, CALLBACKS, onTimeout);
+    Future<?> timer = start(within, onTimeout);
     var _ = future.whenComplete((done, failure) -> timer.cancel(false));
   }
 
-  private static Future<?> start(Duration delay, Executor executor, Runnable work) {
+  private static Future<?> start(Duration delay, Runnable work) {
     return TIMER.schedule(
-        () -> executor.execute(work), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
+        () -> CALLBACKS.execute(work), TimeUnit.NANOSECONDS.convert(delay), TimeUnit.NANOSECONDS);
   }
 }

@@ -17,7 +17,7 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
-import io.quorate.client.flow.Attempts;
+import io.quorate.client.driver.Operation;
 import io.quorate.client.flow.Timers;
 import java.time.Duration;
 import java.util.Optional;
@@ -170,22 +170,33 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   /** A call of acquire or release. Its result is done once it has completed or timed out. */
-  private final class Operation {
+  private final class Request {
     private final String verb;
     private final Promise<Object> promise = Promise.apply();
     private final CompletableFuture<Boolean> result = new CompletableFuture<>();
     private boolean hasBegun;
 
-    Operation(String verb) {
+    Request(String verb) {
       this.verb = verb;
     }
 
-    void run(Function<Operation, CompletionStage<Boolean>> steps) {
-      Attempts.start(result, () -> attempt(steps), Attempts::isUnanswered, late -> {});
+    void run(Function<Request, CompletionStage<Boolean>> steps) {
+      CompletableFuture<Boolean> attempts =
+          Operation.throughOutages(client, "lease " + key, () -> attempt(steps));
+      var _ = attempts.whenComplete(this::settle);
+      var _ = result.whenComplete((_, _) -> attempts.cancel(false));
+    }
+
+    private void settle(@Nullable Boolean done, @Nullable Throwable failure) {
+      if (failure == null) {
+        result.complete(done);
+      } else {
+        result.completeExceptionally(failure);
+      }
     }
 
     /** After a timeout the next operation runs, which a retry must not disturb. */
-    private CompletionStage<Boolean> attempt(Function<Operation, CompletionStage<Boolean>> steps) {
+    private CompletionStage<Boolean> attempt(Function<Request, CompletionStage<Boolean>> steps) {
       synchronized (QuorateLease.this) {
         if (hasBegun && result.isDone()) {
           return result;
@@ -224,8 +235,8 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   private synchronized Future<Object> enqueue(
-      String verb, Function<Operation, CompletionStage<Boolean>> steps) {
-    Operation operation = new Operation(verb);
+      String verb, Function<Request, CompletionStage<Boolean>> steps) {
+    Request operation = new Request(verb);
     if (operations == OPERATIONS_MAX) {
       operation.promise.failure(
           new LeaseException(operation.refusal(OPERATIONS_MAX + " operations are in progress")));
@@ -250,7 +261,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   private synchronized CompletionStage<Boolean> acquire(
-      Operation operation, @Nullable Function1<Option<Throwable>, BoxedUnit> callback) {
+      Request operation, @Nullable Function1<Option<Throwable>, BoxedUnit> callback) {
     Holding held = holding;
     if (held != null && held.lease().isHeld()) {
       if (operation.result.complete(true) && callback != null) {
@@ -276,7 +287,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   /** Writes a key that is free, or was left by an earlier process of the same owner. */
-  private CompletionStage<Boolean> take(Operation operation, Optional<KeyValue> found) {
+  private CompletionStage<Boolean> take(Request operation, Optional<KeyValue> found) {
     return client
         .lease(settings().timeoutSettings().getHeartbeatTimeout())
         .thenCompose(lease ->
@@ -285,7 +296,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
                 : lease.revoke().thenApply(revoked -> false));
   }
 
-  private synchronized boolean adopt(Operation operation, Lease lease) {
+  private synchronized boolean adopt(Request operation, Lease lease) {
     if (operation.result.isDone()) {
       return false;
     }
@@ -294,7 +305,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   private CompletionStage<Boolean> write(
-      Operation operation, Lease lease, Optional<KeyValue> found, int writes) {
+      Request operation, Lease lease, Optional<KeyValue> found, int writes) {
     if (isTaken(found)) {
       return lease.revoke().thenApply(revoked -> false);
     }
@@ -327,7 +338,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
 
   /** Completes an acquisition that has written the key, unless it has timed out. */
   private synchronized boolean hold(
-      Operation operation, @Nullable Function1<Option<Throwable>, BoxedUnit> callback) {
+      Request operation, @Nullable Function1<Option<Throwable>, BoxedUnit> callback) {
     Lease lease = granted;
     if (operation.result.isDone() || lease == null || !lease.isHeld()) {
       throw new IllegalStateException("it was lost while it was acquired");
@@ -379,7 +390,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
     }
   }
 
-  private synchronized CompletionStage<Boolean> giveUp(Operation operation) {
+  private synchronized CompletionStage<Boolean> giveUp(Request operation) {
     drop();
     // After this process has held the lease, another key of the same owner is a successor's.
     return wasHeld
@@ -390,7 +401,7 @@ public final class QuorateLease extends org.apache.pekko.coordination.lease.scal
   }
 
   /** After a timeout, the key that was found may be that of the next acquisition. */
-  private CompletionStage<Boolean> delete(Operation operation, Optional<KeyValue> found) {
+  private CompletionStage<Boolean> delete(Request operation, Optional<KeyValue> found) {
     return isOwn(found) && !operation.result.isDone()
         ? replace(found, Delete.of(key)).thenApply(now -> !isOwn(now))
         : completedFuture(true);

@@ -1,18 +1,18 @@
 package io.quorate.client.pekko;
 
 import io.netty.util.NetUtil;
+import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Range;
 import io.quorate.client.RangeResult;
-import io.quorate.client.flow.Attempts;
-import io.quorate.client.flow.Timers;
+import io.quorate.client.driver.Driver;
+import io.quorate.client.driver.Operation;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.discovery.Lookup;
@@ -55,15 +55,15 @@ public final class QuorateServiceDiscovery extends ServiceDiscovery {
     String keys = prefix + lookup.serviceName() + "/";
     Promise<Resolved> promise = Promise.apply();
     Range range = Range.prefix(keys).limit(INSTANCES_MAX);
-    CompletableFuture<RangeResult> read = new CompletableFuture<>();
-    var attempts =
-        Attempts.start(read, () -> client.range(range), Attempts::isUnanswered, late -> {});
     String timedOut = "cannot look up " + keys + ": timed out after " + resolveTimeout;
-    Timers.limit(
-        read,
-        Duration.ofNanos(resolveTimeout.toNanos()),
-        () ->
-            read.completeExceptionally(attempts.explain(new DiscoveryTimeoutException(timedOut))));
+    Operation<RangeResult> read =
+        Operation.throughOutages(
+            client, "the lookup of " + Bytes.utf8(keys), () -> client.range(range));
+    Driver.of(client)
+        .run(() ->
+            read.failAfter(
+                Duration.ofNanos(resolveTimeout.toNanos()),
+                () -> new DiscoveryTimeoutException(timedOut)));
     var _ =
         read.thenApply(found -> resolve(lookup, keys, found))
             .whenComplete((resolved, failure) -> {

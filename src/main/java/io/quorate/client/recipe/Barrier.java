@@ -11,10 +11,8 @@ import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
-import io.quorate.client.Watcher;
-import io.quorate.client.wire.ClientFuture;
+import io.quorate.client.driver.Operation;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 
 /**
  * A barrier: one program holds it, and others wait until it is released. It is held while its key
@@ -58,17 +56,18 @@ public final class Barrier {
    * limit and survives failures of members and connections. Cancel the stage to stop waiting.
    */
   public CompletionStage<Void> await() {
-    ClientFuture<Void> released = new ClientFuture<>();
-    Consumer<WatchSignal> check =
-        signal -> {
-          if (isRelease(signal)) {
-            released.complete(null);
-          }
-        };
-    Watcher watcher =
-        client.watch(Watch.of(key).withList(), check, released::completeExceptionally);
-    var _ = released.whenComplete((_, _) -> watcher.close());
-    return released;
+    return Operation.<Void>start(
+        client,
+        "barrier " + key,
+        call ->
+            call.scope()
+                .watch(
+                    Watch.of(key).withList(),
+                    signal -> {
+                      if (isRelease(signal)) {
+                        call.succeed(null);
+                      }
+                    }));
   }
 
   /** A release counts even if the barrier is held again already. */

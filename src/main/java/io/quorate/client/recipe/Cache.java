@@ -4,6 +4,7 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
+import io.quorate.client.recipe.core.CacheCore;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
@@ -31,8 +32,8 @@ public final class Cache extends AbstractCache<KeyValue> {
    */
   public record Snapshot(long revision, SortedMap<Bytes, KeyValue> keys, Standing standing) {}
 
-  private Cache() {
-    super(kv -> kv);
+  private Cache(Client client, Interval keys) {
+    super(client, keys, kv -> kv);
   }
 
   /**
@@ -48,8 +49,8 @@ public final class Cache extends AbstractCache<KeyValue> {
 
   /** Opens a cache of {@code keys}; see {@link #open(Client, String)}. */
   public static CompletionStage<Cache> open(Client client, Interval keys) {
-    Cache cache = new Cache();
-    return cache.start(client, keys, cache);
+    Cache cache = new Cache(client, keys);
+    return cache.start(keys, cache);
   }
 
   /** Returns all keys with their revision. This copies nothing. */

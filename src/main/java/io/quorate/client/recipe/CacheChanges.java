@@ -1,15 +1,16 @@
 package io.quorate.client.recipe;
 
 import io.quorate.base.Bytes;
+import io.quorate.client.driver.UserCode;
 import io.quorate.client.flow.PullSubscription;
+import io.quorate.client.recipe.core.CacheCore.Step;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Flow.Publisher;
 import java.util.concurrent.Flow.Subscriber;
 import java.util.concurrent.Flow.Subscription;
@@ -19,22 +20,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Publishes the changes of a cache. Each subscriber has a bounded backlog. Thread-safe. */
 final class CacheChanges<V> implements Publisher<CacheChange<V>> {
-  private static final System.Logger LOG = System.getLogger("io.quorate.client");
-
-  private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
+  private final String name;
+  private final Set<Follower> followers = new CopyOnWriteArraySet<>();
   // Guarded by this.
   private SortedMap<Bytes, V> latest;
   private boolean isEnded;
   private @Nullable Throwable failure;
 
-  /**
-   * A new content of the cache.
-   *
-   * @param changes lead to it from the previous one; null if they must be found by comparison
-   */
-  record Step<V>(SortedMap<Bytes, V> values, @Nullable List<CacheChange<V>> changes) {}
-
-  CacheChanges(SortedMap<Bytes, V> initial) {
+  CacheChanges(String name, SortedMap<Bytes, V> initial) {
+    this.name = name;
     latest = initial;
   }
 
@@ -84,12 +78,10 @@ final class CacheChanges<V> implements Publisher<CacheChange<V>> {
 
           @Override
           public void onNext(CacheChange<V> change) {
-            try {
-              listener.accept(change);
-            } catch (Throwable e) {
-              LOG.log(
-                  System.Logger.Level.WARNING, "a listener has failed at key " + change.key(), e);
-            }
+            UserCode.tell(
+                name,
+                () -> "a listener, at key " + change.key() + ",",
+                () -> listener.accept(change));
           }
 
           @Override

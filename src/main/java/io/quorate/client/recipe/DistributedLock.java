@@ -3,11 +3,13 @@ package io.quorate.client.recipe;
 import io.quorate.client.ClientException;
 import io.quorate.client.LeaseState;
 import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.driver.UserCode;
 import io.quorate.client.recipe.Mutex.Held;
+import io.quorate.client.recipe.core.Lock;
+import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,15 +19,17 @@ import org.jspecify.annotations.Nullable;
  * requests: a {@link Mutex}, a {@link DistributedSemaphore}, or one side of a {@link
  * DistributedReadWriteLock}.
  *
- * <p>Each acquisition has its own key, which the client watches, and a lease: its own, or that of a
- * {@link Session}. Failed requests are retried as long as that lease is held. No lock is reentrant:
- * two acquisitions by one program count as those of two programs.
+ * <p>Each acquisition has its own key, and a lease: its own, or that of a {@link Session}. A client
+ * follows the keys of a name with one watch. Failed requests are retried as long as that lease is
+ * held. No lock is reentrant: two acquisitions by one program count as those of two programs.
  */
 public class DistributedLock {
-  private final ContenderQueue queue;
+  private final Owner owner;
+  private final Lock lock;
 
-  DistributedLock(ContenderQueue queue) {
-    this.queue = queue;
+  DistributedLock(Owner owner, Lock lock) {
+    this.owner = owner;
+    this.lock = lock;
   }
 
   /**
@@ -42,7 +46,7 @@ public class DistributedLock {
    *     grants the lease within the call timeout
    */
   public final CompletionStage<Held> acquire() {
-    return queue.join(queue.lockValue(), Held::new);
+    return owner.acquire(lock, lock.value(), Held::new);
   }
 
   /**
@@ -51,8 +55,7 @@ public class DistributedLock {
    * joins the end of the queue again, and the last such failure is the cause of the timeout.
    */
   public final CompletionStage<Held> acquire(Duration within) {
-    Objects.requireNonNull(within, "within");
-    return queue.joinWithin(within, "acquiring lock", queue.lockValue(), Held::new, Held::release);
+    return owner.acquire(lock, lock.value(), within, Held::new);
   }
 
   /** As {@link #acquire()}, but waits as {@link BlockingClient#await} does. */
@@ -76,7 +79,7 @@ public class DistributedLock {
    * {@link #acquire()}.
    */
   public final CompletionStage<Optional<Held>> tryAcquire() {
-    return queue.tryJoin(queue.lockValue(), Held::new);
+    return owner.tryAcquire(lock, Held::new);
   }
 
   /**
@@ -110,10 +113,10 @@ public class DistributedLock {
     return whileHeld(acquire(within), work);
   }
 
-  private static <T> CompletionStage<T> whileHeld(
+  private <T> CompletionStage<T> whileHeld(
       CompletionStage<Held> acquisition,
       Function<? super Held, ? extends CompletionStage<T>> work) {
-    RecipeFuture<T> result = new RecipeFuture<>(() -> {});
+    ClientFuture<T> result = new ClientFuture<>();
     var _ = result.whenComplete((done, failure) -> acquisition.toCompletableFuture().cancel(false));
     acquisition.whenComplete((held, failure) -> {
       if (failure != null) {
@@ -121,23 +124,15 @@ public class DistributedLock {
       } else if (result.isDone()) {
         held.release();
       } else {
-        begin(work, held).whenComplete((value, why) -> finish(held, value, why, result));
+        UserCode.<T>begin(lock.describe(), () -> work.apply(held))
+            .whenComplete((value, why) -> finish(held, value, why, result));
       }
     });
     return result;
   }
 
-  private static <T> CompletionStage<T> begin(
-      Function<? super Held, ? extends CompletionStage<T>> work, Held held) {
-    try {
-      return Objects.requireNonNull(work.apply(held), "the function returned no stage");
-    } catch (Throwable e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
   private static <T> void finish(
-      Held held, T value, @Nullable Throwable failure, RecipeFuture<T> result) {
+      Held held, T value, @Nullable Throwable failure, ClientFuture<T> result) {
     Optional<LeaseState.Lost> loss =
         held.loss().filter(how -> how.reason() != LeaseState.Reason.RELEASED);
     held.release()

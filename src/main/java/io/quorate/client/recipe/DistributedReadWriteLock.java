@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.Client;
+import io.quorate.client.recipe.core.Lock;
 import java.time.Duration;
 
 /**
@@ -17,9 +18,9 @@ public final class DistributedReadWriteLock {
   private final DistributedLock readLock;
   private final DistributedLock writeLock;
 
-  private DistributedReadWriteLock(DistributedLock readLock, DistributedLock writeLock) {
-    this.readLock = readLock;
-    this.writeLock = writeLock;
+  private DistributedReadWriteLock(Owner owner, String name) {
+    this.readLock = new DistributedLock(owner, new Lock(name, Lock.Kind.READER, 1));
+    this.writeLock = new Mutex(owner, name);
   }
 
   /**
@@ -29,14 +30,12 @@ public final class DistributedReadWriteLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static DistributedReadWriteLock of(Client client, String name, Duration ttl) {
-    return of(Session.perClaim(client, ttl), name);
+    return new DistributedReadWriteLock(Owner.perClaim(client, ttl), name);
   }
 
   /** The lock with this name, which is held with the lease of {@code session}. */
   public static DistributedReadWriteLock of(Session session, String name) {
-    return new DistributedReadWriteLock(
-        new DistributedLock(new ContenderQueue(session, name, new ContenderQueue.Rule.Reader())),
-        Mutex.of(session, name));
+    return new DistributedReadWriteLock(session.owner(), name);
   }
 
   /** The shared side. The key of a reader is the name, {@code /read-} and its lease id. */

@@ -1,6 +1,7 @@
 package io.quorate.client.recipe;
 
 import io.quorate.client.Client;
+import io.quorate.client.recipe.core.Lock;
 import java.time.Duration;
 
 /**
@@ -17,11 +18,15 @@ import java.time.Duration;
  * the tokens of those who use the same part of it. {@link Mutex.Held#guard()} is exact.
  */
 public final class DistributedSemaphore extends DistributedLock {
-  /** The most permits. A contender reads that many keys. */
+  /** The most permits. */
   public static final int PERMITS_MAX = 10_000;
 
-  private DistributedSemaphore(ContenderQueue queue) {
-    super(queue);
+  private DistributedSemaphore(Owner owner, String name, int permits) {
+    super(owner, new Lock(name, Lock.Kind.SEMAPHORE, permits));
+    if (permits < 1 || permits > PERMITS_MAX) {
+      throw new IllegalArgumentException(
+          "a semaphore has from 1 to " + PERMITS_MAX + " permits, not " + permits);
+    }
   }
 
   /**
@@ -32,16 +37,11 @@ public final class DistributedSemaphore extends DistributedLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static DistributedSemaphore of(Client client, String name, int permits, Duration ttl) {
-    return of(Session.perClaim(client, ttl), name, permits);
+    return new DistributedSemaphore(Owner.perClaim(client, ttl), name, permits);
   }
 
   /** The semaphore with this name, whose permits are held with the lease of {@code session}. */
   public static DistributedSemaphore of(Session session, String name, int permits) {
-    if (permits < 1 || permits > PERMITS_MAX) {
-      throw new IllegalArgumentException(
-          "a semaphore has from 1 to " + PERMITS_MAX + " permits, not " + permits);
-    }
-    return new DistributedSemaphore(
-        new ContenderQueue(session, name, new ContenderQueue.Rule.Counted(permits)));
+    return new DistributedSemaphore(session.owner(), name, permits);
   }
 }

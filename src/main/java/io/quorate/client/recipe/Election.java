@@ -6,9 +6,13 @@ import io.quorate.client.Compare;
 import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
+import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.Watch;
 import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.recipe.core.Claim;
+import io.quorate.client.recipe.core.Lock;
+import io.quorate.client.recipe.core.Share;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +30,8 @@ import java.util.concurrent.Flow.Publisher;
  * LeaderLatch} is a candidate that campaigns again after each loss.
  */
 public final class Election {
-  private final ContenderQueue queue;
+  private final Owner owner;
+  private final Lock lock;
 
   /**
    * A leader.
@@ -54,8 +59,9 @@ public final class Election {
     }
   }
 
-  private Election(ContenderQueue queue) {
-    this.queue = queue;
+  private Election(Owner owner, String name) {
+    this.owner = owner;
+    this.lock = new Lock(name, Lock.Kind.ELECTION, 1);
   }
 
   /**
@@ -65,12 +71,12 @@ public final class Election {
    * @param ttl how long a dead leader or candidate keeps its place; rounded up to seconds
    */
   public static Election of(Client client, String name, Duration ttl) {
-    return of(Session.perClaim(client, ttl), name);
+    return new Election(Owner.perClaim(client, ttl), name);
   }
 
   /** The election with this name, whose candidates use the lease of {@code session}. */
   public static Election of(Session session, String name) {
-    return new Election(new ContenderQueue(session, name));
+    return new Election(session.owner(), name);
   }
 
   /**
@@ -82,7 +88,7 @@ public final class Election {
    */
   public CompletionStage<Leadership> campaign(Bytes value) {
     Objects.requireNonNull(value, "value");
-    return queue.join(value, claim -> new Leadership(queue.client(), claim));
+    return owner.acquire(lock, value, claim -> new Leadership(owner.client(), claim));
   }
 
   /** As {@link #campaign(Bytes)}, with a value in UTF-8. */
@@ -96,13 +102,7 @@ public final class Election {
    */
   public CompletionStage<Leadership> campaign(Bytes value, Duration within) {
     Objects.requireNonNull(value, "value");
-    Objects.requireNonNull(within, "within");
-    return queue.joinWithin(
-        within,
-        "campaign in election",
-        value,
-        claim -> new Leadership(queue.client(), claim),
-        Leadership::resign);
+    return owner.acquire(lock, value, within, claim -> new Leadership(owner.client(), claim));
   }
 
   /** As {@link #campaign(String)}, but waits as {@link BlockingClient#await} does. */
@@ -112,8 +112,8 @@ public final class Election {
 
   /** Reads the current leader; empty if there is none. */
   public CompletionStage<Optional<Leader>> leader() {
-    return RecipeFuture.of(
-        queue.client().range(queue.readFirst()), found -> found.first().map(Leader::of));
+    Range first = Range.of(lock.keys()).sorted(Range.SortBy.CREATE_REVISION, false).limit(1);
+    return RecipeFuture.of(owner.client().range(first), found -> found.first().map(Leader::of));
   }
 
   /**
@@ -125,7 +125,8 @@ public final class Election {
    */
   public Publisher<Leader> observe() {
     return subscriber ->
-        new LeaderSubscription(subscriber).start(queue.client(), Watch.of(queue.keys()).withList());
+        new LeaderSubscription(subscriber)
+            .start(owner.client(), Watch.of(lock.keys()).withList().quiet(Watch.QUIET_FOREVER));
   }
 
   /** The leadership of a candidate, valid until it is lost. */
@@ -157,12 +158,12 @@ public final class Election {
 
     /** As {@link Mutex.Held#isHeld()}. */
     public boolean isHeld() {
-      return claim.isHeld();
+      return claim.share().isHeld();
     }
 
     /** As {@link Mutex.Held#lost()}. */
     public CompletionStage<LeaseState.Lost> lost() {
-      return claim.lost();
+      return Endings.lost(claim.share());
     }
 
     /**
@@ -173,12 +174,12 @@ public final class Election {
      *     io.quorate.client.ClientException.Ambiguous} if the outcome is unknown; it is not retried
      */
     public CompletionStage<Long> proclaim(Bytes value) {
-      Put said = Put.of(claim.key(), value).withLease(claim.lease().id());
+      Put said = Put.of(claim.key(), value).withLease(claim.share().lease().id());
       return RecipeFuture.of(
           client.txn(Txn.when(claim.guard()).then(said)),
           response -> {
             if (!response.succeeded()) {
-              throw Contender.keyLost("key " + claim.key() + " no longer exists");
+              throw Share.gone("key " + claim.key() + " no longer exists");
             }
             return response.revision();
           });
@@ -191,7 +192,7 @@ public final class Election {
 
     /** Resigns; as {@link Mutex.Held#release()}. */
     public CompletionStage<Void> resign() {
-      return claim.release();
+      return Endings.release(claim.share());
     }
 
     /** Resigns, and waits for that as {@link Session#close()} does. */

@@ -1,23 +1,16 @@
 package io.quorate.client.recipe;
 
-import io.quorate.base.Bytes;
-import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Compare;
-import io.quorate.client.Delete;
-import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
-import io.quorate.client.Op;
-import io.quorate.client.Range;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
-import io.quorate.client.flow.Attempts;
+import io.quorate.client.driver.Operation;
+import io.quorate.client.recipe.core.JobCore;
+import io.quorate.client.recipe.core.Share;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,26 +20,19 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type of its value
  */
 public final class Job<T> implements AutoCloseable {
-  private final Client client;
-  private final String id;
-  private final Bytes job;
+  private final JobCore core;
+  private final Share share;
   private final T value;
-  private final KeyValue claim;
-  private final LeaseShare share;
-  private volatile @Nullable CompletionStage<?> lastAck;
 
-  Job(Client client, String id, Bytes job, T value, KeyValue claim, LeaseShare share) {
-    this.client = client;
-    this.id = id;
-    this.job = job;
+  Job(JobCore core, T value) {
+    this.core = core;
+    this.share = core.claim.share();
     this.value = value;
-    this.claim = claim;
-    this.share = share;
   }
 
   /** What {@link WorkQueue#offer} returned. It is the same at each delivery. */
   public String id() {
-    return id;
+    return core.id;
   }
 
   /** The value that was offered. */
@@ -54,23 +40,27 @@ public final class Job<T> implements AutoCloseable {
     return value;
   }
 
-  boolean isHeld() {
-    return share.isHeld();
+  /**
+   * The number of this attempt, from 1. An earlier one counts if it has failed or lost its claim,
+   * but not if it was released.
+   */
+  public int attempt() {
+    return core.attempt;
   }
 
   /** A fencing token, which is greater at each delivery. */
   public long fence() {
-    return claim.createRevision();
+    return core.claim.fence();
   }
 
   /** True in a transaction as long as this claim lasts. */
   public Compare guard() {
-    return Compare.exists(claim.key());
+    return core.claim.guard();
   }
 
   /** Completes when the claim ends, also by an acknowledgement or a release. Never fails. */
   public CompletionStage<LeaseState.Lost> lost() {
-    return share.lost();
+    return Endings.lost(share);
   }
 
   /**
@@ -80,7 +70,7 @@ public final class Job<T> implements AutoCloseable {
    *     delivered again
    */
   public CompletionStage<Void> ack() {
-    return remember(RecipeFuture.of(send(Txn.when(), _ -> null), _ -> null));
+    return this.<Void>start(call -> core.ack(call.scope(), null, _ -> call.succeed(null)));
   }
 
   /**
@@ -93,90 +83,39 @@ public final class Job<T> implements AutoCloseable {
    *     lost
    */
   public CompletionStage<TxnResult> ack(Txn txn) {
-    return remember(
-        RecipeFuture.of(
-            send(txn, doubt -> doubt == null ? loss() : doubt),
-            response -> resultOf(txn, response)));
+    Objects.requireNonNull(txn, "txn");
+    return this.<TxnResult>start(call -> core.ack(call.scope(), txn, call::succeed));
   }
 
-  private <R> CompletionStage<R> remember(CompletionStage<R> ack) {
-    lastAck = ack;
-    return ack;
+  private <R extends @Nullable Object> Operation<R> start(Consumer<Operation<R>> body) {
+    return Operation.start(share.holder().driver(), share.holder()::detached, body);
   }
 
   /**
-   * Acknowledges a job that is still held. If the application has called {@code ack}, returns that
-   * call instead, because a plain acknowledgement would override its comparisons and writes.
+   * Reports that this attempt has failed. The job is delivered again after the {@linkplain
+   * WorkQueue#backoff back-off}, or becomes a dead letter after its {@linkplain
+   * WorkQueue#maxAttempts last attempt}. Has no effect if the claim has ended.
+   *
+   * @param why its text is stored with a dead letter
+   * @return completes when the claim has ended
    */
-  CompletionStage<?> ackByDefault() {
-    CompletionStage<?> own = lastAck;
-    if (own != null) {
-      return own;
-    }
-    return isHeld() ? ack() : CompletableFuture.completedFuture(null);
+  public CompletionStage<Void> fail(Throwable why) {
+    Objects.requireNonNull(why, "why");
+    return share
+        .holder()
+        .driver()
+        .get(() -> {
+          core.fail(why);
+          return Endings.finished(share.holder());
+        });
   }
 
   /**
-   * The result of {@code txn}, from that of a transaction which had it first, with further
-   * operations.
+   * Returns the job to the head of the queue, without counting the attempt. Has no effect after an
+   * acknowledgement.
    */
-  static TxnResult resultOf(Txn txn, TxnResult response) {
-    TxnResult own = (TxnResult) response.results().getFirst();
-    int size = (own.succeeded() ? txn.then() : txn.otherwise()).size();
-    return new TxnResult(response.revision(), own.succeeded(), own.results().subList(0, size));
-  }
-
-  /**
-   * {@code ifDone} maps the failure of an earlier attempt to that for a job that is already gone.
-   */
-  private CompletionStage<TxnResult> send(
-      Txn txn, Function<@Nullable RuntimeException, @Nullable RuntimeException> ifDone) {
-    Txn guarded =
-        Txn.when(guard())
-            .then(txn.then(Delete.of(job), Delete.of(claim.key())))
-            .otherwise(Range.of(job).only(Range.Parts.KEYS));
-    AtomicReference<@Nullable RuntimeException> doubt = new AtomicReference<>();
-    CompletableFuture<TxnResult> sent = new CompletableFuture<>();
-    Attempts.start(
-        sent,
-        () -> client.txn(guarded),
-        why -> {
-          if (why instanceof ClientException.Ambiguous ambiguous) {
-            doubt.set(ambiguous);
-          }
-          // The operations for false comparisons leave the claim, so a repetition would run them
-          // twice.
-          return Attempts.isUnanswered(why)
-              && share.isHeld()
-              && txn.otherwise().stream().allMatch(Op::isRead);
-        },
-        _ -> {});
-    return sent.handle((response, why) -> {
-      if (why != null) {
-        throw new CompletionException(Objects.requireNonNullElse(doubt.get(), why));
-      }
-      if (!response.succeeded() || ((TxnResult) response.results().getFirst()).succeeded()) {
-        share.onDeleted(claim.key());
-        share.release();
-      }
-      RuntimeException failure =
-          response.succeeded()
-              ? null
-              : response.range(0).first().isPresent() ? loss() : ifDone.apply(doubt.get());
-      if (failure != null) {
-        throw failure;
-      }
-      return response;
-    });
-  }
-
-  private RuntimeException loss() {
-    return Contender.keyLost("the claim of job " + id + " has ended");
-  }
-
-  /** Returns the job to the queue. Has no effect after an acknowledgement. */
   public CompletionStage<Void> release() {
-    return share.release();
+    return Endings.release(share);
   }
 
   /** Releases the job, and waits for that as {@link Session#close()} does. */

@@ -4,10 +4,11 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.LeaseState;
 import io.quorate.client.recipe.Election.Leadership;
+import io.quorate.client.recipe.core.LatchCore;
+import io.quorate.client.recipe.core.Lock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -19,13 +20,11 @@ import java.util.concurrent.CompletionStage;
  * <p>A former leader may still believe that it leads. Protect actions that only one leader may take
  * with {@link Leadership#guard()} or {@link Leadership#fence()}.
  */
-public final class LeaderLatch implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger("io.quorate.client");
-
+public final class LeaderLatch extends Recipe implements AutoCloseable {
   /**
    * Learns of each gain and loss of the leadership. The calls alternate, begin with a gain, and
    * never overlap. They run on an I/O thread of the client, or on a thread that uses the latch, and
-   * must not block. An exception is logged.
+   * must not block. Whatever they throw is logged.
    */
   public interface Listener {
     /** This candidate leads, and {@code leadership} was held just before the call. */
@@ -48,11 +47,22 @@ public final class LeaderLatch implements AutoCloseable {
       };
 
   private final Client client;
-  private final ClaimLoop loop;
+  private final LatchCore core;
 
-  private LeaderLatch(Client client, ClaimLoop loop) {
-    this.client = client;
-    this.loop = loop;
+  private LeaderLatch(Owner owner, Lock election, Listener listener) {
+    super(owner.client(), owner.open(election.describe()));
+    this.client = owner.client();
+    this.core =
+        new LatchCore(claim -> listener.gained(new Leadership(client, claim)), listener::lost);
+  }
+
+  private static LeaderLatch start(Owner owner, String name, Bytes value, Listener listener) {
+    Objects.requireNonNull(value, "value");
+    Lock election = new Lock(name, Lock.Kind.ELECTION, 1);
+    LeaderLatch latch =
+        new LeaderLatch(owner, election, Objects.requireNonNull(listener, "listener"));
+    latch.step(scope -> latch.core.start(scope, owner.shares(), election, value));
+    return latch;
   }
 
   /**
@@ -64,7 +74,7 @@ public final class LeaderLatch implements AutoCloseable {
    */
   public static LeaderLatch start(
       Client client, String name, Bytes value, Duration ttl, Listener listener) {
-    return start(Session.perClaim(client, ttl), name, value, listener);
+    return start(Owner.perClaim(client, ttl), name, value, listener);
   }
 
   /** As {@link #start(Session, String, String, Listener)}, without a listener. */
@@ -79,14 +89,7 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** As {@link #start(Session, String, String, Listener)}, with any value. */
   public static LeaderLatch start(Session session, String name, Bytes value, Listener listener) {
-    Candidate candidate =
-        new Candidate(
-            new ContenderQueue(session, name),
-            Objects.requireNonNull(value, "value"),
-            Objects.requireNonNull(listener, "listener"));
-    ClaimLoop loop = new ClaimLoop(session, "the candidacy in election " + name, candidate);
-    loop.start();
-    return new LeaderLatch(session.client(), loop);
+    return start(session.owner(), name, value, listener);
   }
 
   /** As {@link #start(Client, String, Bytes, Duration, Listener)}, with a value in UTF-8. */
@@ -102,12 +105,12 @@ public final class LeaderLatch implements AutoCloseable {
 
   /** Whether this candidate leads, as {@link Leadership#isHeld()}. Never blocks. */
   public boolean isLeader() {
-    return loop.held().isPresent();
+    return core.held().isPresent();
   }
 
   /** The leadership, if this candidate leads. Never blocks. */
   public Optional<Leadership> leadership() {
-    return loop.held().map(claim -> new Leadership(client, claim));
+    return core.held().map(claim -> new Leadership(client, claim));
   }
 
   /**
@@ -117,59 +120,7 @@ public final class LeaderLatch implements AutoCloseable {
    *     latch ends first, and with {@link RecipeException.Crowded} if 1,024 stages wait already
    */
   public CompletionStage<Leadership> awaitLeadership() {
-    return loop.await(this::leadership);
-  }
-
-  /**
-   * Completes when the latch was closed. Fails with {@link io.quorate.client.ClientException} if
-   * the client was closed, or if a member refused what no retry can cure, such as a wrong password
-   * or a missing permission; a refusal is also logged.
-   */
-  public CompletionStage<Void> ended() {
-    return loop.ended();
-  }
-
-  /**
-   * Resigns or withdraws for good.
-   *
-   * @return completes when the key is deleted; if it fails, the key expires after the time to live
-   */
-  public CompletionStage<Void> closeAsync() {
-    return loop.closeAsync();
-  }
-
-  /**
-   * As {@link #closeAsync()}, but waits up to five seconds for the deletion, so that the client can
-   * be closed next. It does not wait in a listener or on an I/O thread of the client.
-   */
-  @Override
-  public void close() {
-    loop.close();
-  }
-
-  private record Candidate(ContenderQueue queue, Bytes value, Listener listener)
-      implements ClaimLoop.Owner {
-    @Override
-    public CompletionStage<Claim> claim(LeaseShare share) {
-      return queue.join(CompletableFuture.completedFuture(share), value, claim -> claim, _ -> {});
-    }
-
-    @Override
-    public void onGained(Claim claim) {
-      tell(() -> listener.gained(new Leadership(queue.client(), claim)));
-    }
-
-    @Override
-    public void onLost(LeaseState.Lost how) {
-      tell(() -> listener.lost(how));
-    }
-
-    private static void tell(Runnable call) {
-      try {
-        call.run();
-      } catch (Throwable e) {
-        LOG.log(System.Logger.Level.WARNING, "listener of a leader latch threw an exception", e);
-      }
-    }
+    return this.<Leadership>operation(
+        call -> core.conditions.await(call.scope(), () -> leadership().ifPresent(call::succeed)));
   }
 }

@@ -1,17 +1,13 @@
 package io.quorate.client.recipe;
 
-import io.quorate.base.Bytes;
 import io.quorate.client.Change;
 import io.quorate.client.Client;
-import io.quorate.client.KeyValue;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.flow.PullSubscription;
 import io.quorate.client.recipe.Election.Leader;
+import io.quorate.client.recipe.core.Line;
 import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow.Subscriber;
@@ -24,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * limited to the leaders of one signal.
  */
 final class LeaderSubscription extends PullSubscription<Leader> {
-  private final Map<Bytes, KeyValue> candidates = new HashMap<>();
+  private final Line candidates = new Line();
   private final Queue<Leader> leaders = new ArrayDeque<>();
   private Leader lastLeader = Leader.NONE;
   private final CompletableFuture<Subscription> feed = new CompletableFuture<>();
@@ -95,7 +91,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
       if (listing.isFirst()) {
         candidates.clear();
       }
-      listing.kvs().forEach(kv -> candidates.put(kv.key(), kv));
+      listing.kvs().forEach(candidates::put);
       if (listing.isLast()) {
         updateLeader();
       }
@@ -106,11 +102,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
           updateLeader();
         }
         revision = change.revision();
-        if (change.isDelete()) {
-          candidates.remove(change.key());
-        } else {
-          candidates.put(change.key(), change.kv());
-        }
+        candidates.apply(change);
       }
       updateLeader();
     }
@@ -118,11 +110,7 @@ final class LeaderSubscription extends PullSubscription<Leader> {
 
   /** Queues the leader if the leader or its value has changed. */
   private void updateLeader() {
-    Leader now =
-        candidates.values().stream()
-            .min(Comparator.comparingLong(KeyValue::createRevision))
-            .map(Leader::of)
-            .orElse(Leader.NONE);
+    Leader now = candidates.first().map(Leader::of).orElse(Leader.NONE);
     if (!now.equals(lastLeader)) {
       lastLeader = now;
       leaders.add(now);

@@ -5,6 +5,8 @@ import io.quorate.client.Client;
 import io.quorate.client.Compare;
 import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
+import io.quorate.client.recipe.core.Claim;
+import io.quorate.client.recipe.core.Lock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,8 +22,8 @@ import java.util.concurrent.CompletionStage;
  * must reject a token that is smaller than the greatest it has seen.
  */
 public final class Mutex extends DistributedLock {
-  private Mutex(ContenderQueue queue) {
-    super(queue);
+  Mutex(Owner owner, String name) {
+    super(owner, new Lock(name, Lock.Kind.MUTEX, 1));
   }
 
   /**
@@ -31,12 +33,12 @@ public final class Mutex extends DistributedLock {
    * @param ttl how long a dead holder or waiting program blocks others; rounded up to seconds
    */
   public static Mutex of(Client client, String name, Duration ttl) {
-    return of(Session.perClaim(client, ttl), name);
+    return new Mutex(Owner.perClaim(client, ttl), name);
   }
 
   /** The lock with this name, which is held with the lease of {@code session}. */
   public static Mutex of(Session session, String name) {
-    return new Mutex(new ContenderQueue(session, name));
+    return new Mutex(session.owner(), name);
   }
 
   /** An acquired lock or permit, until it is released or lost. */
@@ -62,7 +64,7 @@ public final class Mutex extends DistributedLock {
 
     /** The lease of the key. In a shared {@link Session}, it outlasts the release of the lock. */
     public Lease lease() {
-      return claim.lease();
+      return claim.share().lease();
     }
 
     /** True in a transaction as long as the lock is held. */
@@ -76,7 +78,7 @@ public final class Mutex extends DistributedLock {
      * revokes the lease, the next holder may learn of it first; only {@link #guard()} is exact.
      */
     public boolean isHeld() {
-      return claim.isHeld();
+      return claim.share().isHeld();
     }
 
     /**
@@ -85,12 +87,12 @@ public final class Mutex extends DistributedLock {
      * deleted. A holder whose watch is refused loses the lock, too. Never fails.
      */
     public CompletionStage<LeaseState.Lost> lost() {
-      return claim.lost();
+      return Endings.lost(claim.share());
     }
 
     /** Why the lock is no longer held; empty while it is. */
     Optional<LeaseState.Lost> loss() {
-      return claim.isHeld() ? Optional.empty() : Optional.of(claim.loss());
+      return claim.share().isHeld() ? Optional.empty() : Optional.of(claim.share().loss());
     }
 
     /**
@@ -99,7 +101,7 @@ public final class Mutex extends DistributedLock {
      * @return completes when the lock is free; if it fails, the lock is free after the time to live
      */
     public CompletionStage<Void> release() {
-      return claim.release();
+      return Endings.release(claim.share());
     }
 
     /** Releases the lock, and waits for that as {@link Session#close()} does. */

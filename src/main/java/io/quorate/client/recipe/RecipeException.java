@@ -2,6 +2,7 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.KeyValue;
 import io.quorate.client.LeaseState;
+import io.quorate.client.recipe.core.Lock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -14,13 +15,6 @@ public abstract class RecipeException extends RuntimeException {
 
   RecipeException(String message) {
     super(message);
-  }
-
-  /** Names a key that a contender waits for. */
-  static String describe(KeyValue blocker) {
-    return "key "
-        + blocker.key()
-        + (blocker.lease() == 0 ? ", which has no lease and will not expire" : "");
   }
 
   /**
@@ -54,12 +48,13 @@ public abstract class RecipeException extends RuntimeException {
       this(what, within, null);
     }
 
+    /** As {@link #TimedOut(String, Duration)}, behind {@code blocker} if that is known. */
     TimedOut(String what, Duration within, @Nullable KeyValue blocker) {
       super(
           what
               + " timed out after "
               + within
-              + (blocker == null ? "" : ", behind " + describe(blocker)));
+              + (blocker == null ? "" : ", behind " + Lock.describe(blocker)));
     }
   }
 
@@ -91,7 +86,8 @@ public abstract class RecipeException extends RuntimeException {
   public static final class PermitMismatch extends RecipeException {
     private static final long serialVersionUID = 1;
 
-    PermitMismatch(String name, int permits, KeyValue oldest) {
+    /** Creates an exception that names the {@code oldest} contender. */
+    public PermitMismatch(String name, int permits, KeyValue oldest) {
       super(
           "semaphore "
               + name

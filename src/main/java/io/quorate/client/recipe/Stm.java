@@ -4,14 +4,14 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.TxnResult;
-import io.quorate.client.flow.Timers;
+import io.quorate.client.driver.Driver;
+import io.quorate.client.driver.UserCode;
+import io.quorate.client.wire.ClientFuture;
 import io.quorate.client.wire.transport.Backoff;
+import io.quorate.client.wire.transport.Scheduler;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +32,6 @@ public final class Stm {
 
   /** The attempts that follow each other without a back-off. */
   private static final int BURST_ATTEMPTS = 2;
-
-  /** A function that blocks must not delay the timeouts of other recipes. */
-  private static final Executor FUNCTIONS = Timers.pool("quorate-stm");
 
   private final Client client;
   private final Isolation isolation;
@@ -116,10 +113,10 @@ public final class Stm {
 
   /**
    * Executes {@code body} as a transaction. The first call runs on the caller's thread, calls after
-   * a conflict on a pool that all transactions share, and never before the last stage has
-   * completed. The function may only compute and use the view, since it can run several times. If
-   * it throws or its stage fails, the transaction fails and writes nothing. The same applies if the
-   * result is cancelled before the commit is sent.
+   * a conflict on a virtual thread, and never before the last stage has completed. The function may
+   * only compute and use the view, since it can run several times. If it throws or its stage fails,
+   * the transaction fails and writes nothing. The same applies if the result is cancelled before
+   * the commit is sent.
    *
    * @return fails with {@link RecipeException.Conflict} after the last attempt, and with {@link
    *     io.quorate.client.ClientException.Ambiguous} if the outcome of the commit is unknown; it is
@@ -134,7 +131,8 @@ public final class Stm {
 
   private final class Run<T extends @Nullable Object> {
     private final Function<View, ? extends CompletionStage<T>> body;
-    final RecipeFuture<Done<T>> result = new RecipeFuture<>(() -> {});
+    private final Scheduler scheduler = Driver.of(client).scheduler();
+    final ClientFuture<Done<T>> result = new ClientFuture<>();
 
     Run(Function<View, ? extends CompletionStage<T>> body) {
       this.body = body;
@@ -144,15 +142,7 @@ public final class Stm {
       if (result.isDone()) {
         return;
       }
-      CompletionStage<T> computed;
-      try {
-        computed =
-            Objects.requireNonNull(body.apply(view), "the function returned null, not a stage");
-      } catch (RuntimeException | Error e) {
-        // On the pool, no caller would see the exception.
-        result.completeExceptionally(e);
-        return;
-      }
+      CompletionStage<T> computed = UserCode.begin("a transaction", () -> body.apply(view));
       computed.whenComplete((value, failure) -> {
         view.seal();
         if (failure == null) {
@@ -198,12 +188,12 @@ public final class Stm {
       if (number >= attemptsMax) {
         result.completeExceptionally(new RecipeException.Conflict(number));
       } else if (number % BURST_ATTEMPTS != 0) {
-        FUNCTIONS.execute(() -> attempt(number + 1, next));
+        scheduler.spawn(() -> attempt(number + 1, next));
       } else {
-        Timers.schedule(
-            Duration.ofMillis(BACKOFF.delayMillis(number, ThreadLocalRandom.current())),
-            FUNCTIONS,
-            () -> attempt(number + 1, new StmAttempt(client, isolation)));
+        // A function that blocks must not delay the timers of other recipes.
+        scheduler.after(
+            Duration.ofMillis(BACKOFF.delayMillis(number, scheduler.random())),
+            () -> scheduler.spawn(() -> attempt(number + 1, new StmAttempt(client, isolation))));
       }
     }
   }

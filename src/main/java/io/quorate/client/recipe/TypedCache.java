@@ -6,6 +6,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.codec.Codec;
 import io.quorate.client.codec.CodecException;
 import io.quorate.client.codec.TypedValue;
+import io.quorate.client.driver.UserCode;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
@@ -17,8 +18,18 @@ import java.util.concurrent.CompletionStage;
  * @param <T> the type of the values, which should be immutable
  */
 public final class TypedCache<T> extends AbstractCache<T> {
-  private TypedCache(Codec<T> codec) {
-    super(kv -> new TypedValue<>(kv, codec).value());
+  private TypedCache(Client client, Interval keys, Codec<T> codec) {
+    super(client, keys, kv -> decode(keys, new TypedValue<>(kv, codec)));
+  }
+
+  private static <T> T decode(Interval keys, TypedValue<T> stored) {
+    UserCode.Outcome<T> decoded =
+        UserCode.call(
+            describe(keys), () -> "the codec, at key " + stored.kv().key() + ",", stored::value);
+    if (decoded.failure() instanceof CodecException malformed) {
+      throw malformed;
+    }
+    return Objects.requireNonNull(decoded.value());
   }
 
   /**
@@ -28,8 +39,9 @@ public final class TypedCache<T> extends AbstractCache<T> {
    */
   public static <T> CompletionStage<TypedCache<T>> open(
       Client client, String prefix, Codec<T> codec) {
-    TypedCache<T> cache = new TypedCache<>(Objects.requireNonNull(codec, "codec"));
-    return cache.start(client, Interval.prefix(prefix), cache);
+    Interval keys = Interval.prefix(prefix);
+    TypedCache<T> cache = new TypedCache<>(client, keys, Objects.requireNonNull(codec, "codec"));
+    return cache.start(keys, cache);
   }
 
   /** The keys whose present value cannot be decoded, with the reason, which is also logged. */

@@ -8,6 +8,7 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.recipe.Cache.Snapshot;
 import io.quorate.client.recipe.Cache.Standing;
+import io.quorate.client.recipe.core.CacheCore;
 import io.quorate.testkit.SignalRecorder;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class CacheCoreTest {
   private final List<String> decoded = new ArrayList<>();
   private final CacheCore<KeyValue> core = new CacheCore<>(this::decode);
-  private final CacheChanges<KeyValue> changes = new CacheChanges<>(core.content().values());
+  private final CacheChanges<KeyValue> changes =
+      new CacheChanges<>("a cache", core.content().values());
 
   private KeyValue decode(KeyValue kv) {
     decoded.add(kv.keyText());
@@ -70,12 +72,12 @@ class CacheCoreTest {
   @Test
   void showsListOnlyWhenItIsComplete() {
     assertThat(accept(listing(5, true, false, "a"))).isFalse();
-    assertThat(core.isListed()).isFalse();
+    assertThat(core.hasReached(1)).isFalse();
     assertThat(keys()).isEmpty();
     // The list starts again, without the keys of the incomplete one.
     assertThat(accept(listing(6, true, false, "b"))).isFalse();
     assertThat(accept(listing(6, false, true, "c"))).isTrue();
-    assertThat(core.isListed()).isTrue();
+    assertThat(core.hasReached(1)).isTrue();
     assertThat(keys()).containsExactly("b", "c");
     assertThat(core.revision()).isEqualTo(6);
   }

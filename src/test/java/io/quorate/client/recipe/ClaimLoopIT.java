@@ -10,6 +10,7 @@ import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.recipe.Election.Leadership;
+import io.quorate.client.recipe.core.Conditions;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.Stages;
@@ -138,16 +139,12 @@ class ClaimLoopIT extends RecipeFixture {
   void registrationsOfOneKeyDoNotFight() {
     try (Registration older = Registration.start(client, "twice", "older", TTL)) {
       Stages.get(older.awaitRegistered());
-      List<Long> leases = Stages.get(client.leases().list());
       KeyValue taken;
       try (Registration newer = Registration.start(client, "twice", "newer", TTL)) {
         Stages.get(newer.awaitRegistered());
         taken = read("twice").orElseThrow();
         assertThat(taken.valueText()).isEqualTo("newer");
-        // The older one has begun its next round when there are two new leases.
-        until(() ->
-            Stages.get(client.leases().list()).stream().filter(id -> !leases.contains(id)).count()
-                == 2);
+        until(() -> older.status().state() == Recipe.State.WAITING);
         compact();
         assertThat(older.isRegistered()).isFalse();
         assertThat(read("twice")).hasValue(taken);
@@ -241,7 +238,7 @@ class ClaimLoopIT extends RecipeFixture {
     Stages.get(Election.of(client, "crowded", TTL).campaign("other"));
     LeaderLatch latch = LeaderLatch.start(client, "crowded", "a", TTL);
     List<CompletionStage<Leadership>> waiters = new ArrayList<>();
-    for (int i = 0; i < ClaimLoop.WAITERS_MAX; i++) {
+    for (int i = 0; i < Conditions.WAITING_MAX; i++) {
       waiters.add(latch.awaitLeadership());
     }
     assertThat(Stages.failure(latch.awaitLeadership())).isInstanceOf(RecipeException.Crowded.class);

@@ -31,7 +31,7 @@ class CounterIT extends RecipeFixture {
     try (InterceptingProxy proxy = new InterceptingProxy(server.clientPort());
         Client through = open(proxy)) {
       Counter other = Counter.of(client, "doubt");
-      proxy.dropResponseTo("doubt");
+      proxy.dropResponseTo("doubt/waiting");
       CompletionStage<Long> added = Counter.of(through, "doubt").add(10);
       until(() -> Stages.get(other.get()) == 10);
       proxy.disconnect();

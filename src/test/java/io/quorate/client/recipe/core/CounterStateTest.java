@@ -1,8 +1,8 @@
-package io.quorate.client.recipe;
+package io.quorate.client.recipe.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.recipe.CounterState.Outcome;
+import io.quorate.client.recipe.core.CounterState.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,4 +1,4 @@
-package io.quorate.client.recipe;
+package io.quorate.client.recipe.core;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.KeyValue;
@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a {@link Counter} has read from the store, and the transaction that follows from it.
+ * What a counter has read from the store, and the transaction that follows from it.
  *
  * <p>Key {@code NAME} holds the number in decimal. {@code NAME/writers} holds the last write of
  * each recent writer, newest first: its id, and the revision of that key which the write replaced.

@@ -1,4 +1,4 @@
-package io.quorate.client.recipe;
+package io.quorate.client.recipe.core;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Change;
@@ -6,9 +6,10 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.codec.CodecException;
 import io.quorate.client.recipe.Cache.Standing;
-import io.quorate.client.recipe.CacheChanges.Step;
+import io.quorate.client.recipe.CacheChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -21,15 +22,20 @@ import org.pcollections.TreePMap;
  *
  * <p>The maps are immutable, and share what a change leaves alone. Not thread-safe.
  */
-final class CacheCore<V> {
-  private static final System.Logger LOG = System.getLogger("io.quorate.client");
-
+public final class CacheCore<V> {
   /** The cache at one moment. */
-  record Content<V>(
+  public record Content<V>(
       long revision,
       SortedMap<Bytes, V> values,
       SortedMap<Bytes, CodecException> malformed,
       Standing standing) {}
+
+  /**
+   * A new content of the cache.
+   *
+   * @param changes lead to it from the previous one; null if they must be found by comparison
+   */
+  public record Step<V>(SortedMap<Bytes, V> values, @Nullable List<CacheChange<V>> changes) {}
 
   /** The keys as they are stored, their last good values, and why the present ones are not good. */
   private record Keys<V>(
@@ -62,25 +68,23 @@ final class CacheCore<V> {
   private boolean isOfFormerStore;
   private boolean isEnded;
 
-  CacheCore(Function<KeyValue, V> decoder) {
+  /** {@code decoder} fails only with a {@link CodecException}. */
+  public CacheCore(Function<KeyValue, V> decoder) {
     this.decoder = decoder;
   }
 
-  /** Whether a complete list has arrived. */
-  boolean isListed() {
-    return revision > 0;
-  }
-
-  long revision() {
+  /** The revision up to which it has all changes. */
+  public long revision() {
     return revision;
   }
 
   /** Whether the keys include all changes up to {@code wanted}, a revision of the present store. */
-  boolean hasReached(long wanted) {
+  public boolean hasReached(long wanted) {
     return !isOfFormerStore && revision >= wanted;
   }
 
-  Standing standing() {
+  /** The state of the cache. */
+  public Standing standing() {
     if (isEnded) {
       return Standing.ENDED;
     }
@@ -88,18 +92,19 @@ final class CacheCore<V> {
   }
 
   /** Records whether the watch has lost its member; returns whether the state changed. */
-  boolean setInterrupted(boolean isNow) {
+  public boolean setInterrupted(boolean isNow) {
     Standing before = standing();
     isInterrupted = isNow;
     return standing() != before;
   }
 
-  Content<V> content() {
+  /** The cache at this moment. */
+  public Content<V> content() {
     return new Content<>(revision, keys.values(), keys.malformed(), standing());
   }
 
   /** Applies a signal; returns whether the keys or the state changed. */
-  boolean accept(WatchSignal signal, Consumer<Step<V>> onStep) {
+  public boolean accept(WatchSignal signal, Consumer<Step<V>> onStep) {
     return switch (signal) {
       case WatchSignal.Listing listing -> list(listing, onStep);
       case WatchSignal.Resync resync -> {
@@ -126,7 +131,9 @@ final class CacheCore<V> {
     V previous = keys.values().get(key);
     keys = change.isDelete() ? keys.minus(key) : plus(keys, change.kv());
     if (change.isDelete() ? previous != null : !keys.malformed().containsKey(key)) {
-      applied.add(CacheChange.of(key, previous, keys.values().get(key)));
+      applied.add(
+          new CacheChange<>(
+              key, Optional.ofNullable(previous), Optional.ofNullable(keys.values().get(key))));
     }
   }
 
@@ -138,7 +145,6 @@ final class CacheCore<V> {
     try {
       return others.plus(kv, decoder.apply(kv), null);
     } catch (CodecException e) {
-      LOG.log(System.Logger.Level.WARNING, "a cache ignores the value of key " + kv.key(), e);
       return others.plus(kv, known, e);
     }
   }
@@ -164,7 +170,7 @@ final class CacheCore<V> {
   }
 
   /** The watch has ended. */
-  void end() {
+  public void end() {
     pendingList = new Keys<>();
     isEnded = true;
   }

@@ -1,13 +1,14 @@
-package io.quorate.client.recipe;
+package io.quorate.client.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
+import io.quorate.client.recipe.core.Share;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RetriesTest {
+class TroubleTest {
   private static Throwable refusal(EtcdError error) {
     return new ClientException.Refused(error.code(), error.text());
   }
@@ -19,14 +20,14 @@ class RetriesTest {
                 new ClientException.Unavailable("no member"),
                 new ClientException.Ambiguous("no response"),
                 new ClientException.Compacted(EtcdError.COMPACTED.code(), "another store", 0),
-                Contender.keyLost("deleted"),
+                Share.gone("deleted"),
                 refusal(EtcdError.NO_SPACE),
                 refusal(EtcdError.CORRUPT),
                 new ClientException.Refused(
                     EtcdError.Code.RESOURCE_EXHAUSTED,
                     "etcdserver: too many leases: the heap holds 9"),
                 refusal(EtcdError.LEASE_NOT_FOUND)))
-        .allMatch(Retries::isCurable);
+        .allMatch(Patience.UNLESS_FINAL);
   }
 
   @Test
@@ -40,6 +41,6 @@ class RetriesTest {
                 refusal(EtcdError.LEASE_TTL_TOO_LARGE),
                 new ClientException.Refused(
                     EtcdError.Code.RESOURCE_EXHAUSTED, "grpc: received message larger than max")))
-        .noneMatch(Retries::isCurable);
+        .noneMatch(Patience.UNLESS_FINAL);
   }
 }

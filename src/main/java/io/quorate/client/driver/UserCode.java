@@ -1,0 +1,85 @@
+package io.quorate.client.driver;
+
+import java.lang.System.Logger.Level;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one rule for the code of an application: handlers, listeners, codecs and functions. Whatever
+ * it throws is logged with the recipe and the item, and fails only that item.
+ */
+public final class UserCode {
+  private static final System.Logger LOG = System.getLogger("io.quorate.client");
+  private static final ScopedValue<Boolean> IN_CALLBACK = ScopedValue.newInstance();
+
+  /** What a call has returned, or else what it has thrown. */
+  public record Outcome<T>(@Nullable T value, @Nullable Throwable failure) {}
+
+  /** Code without a result. */
+  public interface Action {
+    /** May throw anything. */
+    void run() throws Exception;
+  }
+
+  private UserCode() {}
+
+  /** Calls {@code code}, which must not block. {@code item} describes it for the log. */
+  public static <T> Outcome<T> call(String recipe, Supplier<String> item, Callable<T> code) {
+    return guard(recipe, item, () -> ScopedValue.where(IN_CALLBACK, true).call(code::call));
+  }
+
+  /** As {@link #call}, for a listener. */
+  public static void tell(String recipe, Supplier<String> item, Runnable listener) {
+    var _ = call(recipe, item, Executors.callable(listener));
+  }
+
+  /** As {@link #call}, for a function whose stage then fails instead. */
+  public static <T extends @Nullable Object> CompletionStage<T> begin(
+      String recipe, Supplier<? extends CompletionStage<T>> function) {
+    Outcome<CompletionStage<T>> outcome =
+        call(
+            recipe,
+            () -> "the function",
+            () -> Objects.requireNonNull(function.get(), "the function returned no stage"));
+    return outcome.value() != null
+        ? outcome.value()
+        : CompletableFuture.failedFuture(Objects.requireNonNull(outcome.failure()));
+  }
+
+  /** Runs code that may block, and returns its failure. An interrupted return is no success. */
+  static @Nullable Throwable block(String recipe, String item, Action code) {
+    Throwable failure =
+        guard(
+                recipe,
+                () -> item,
+                () -> {
+                  code.run();
+                  if (Thread.interrupted()) {
+                    throw new InterruptedException("it has returned with its thread interrupted");
+                  }
+                  return true;
+                })
+            .failure();
+    var _ = Thread.interrupted();
+    return failure;
+  }
+
+  private static <T> Outcome<T> guard(String recipe, Supplier<String> item, Callable<T> code) {
+    try {
+      return new Outcome<>(code.call(), null);
+    } catch (Throwable e) {
+      LOG.log(Level.WARNING, recipe + ": " + item.get() + " has failed", e);
+      return new Outcome<>(null, e);
+    }
+  }
+
+  /** Whether the caller is code that must not block. */
+  public static boolean isInCallback() {
+    return IN_CALLBACK.isBound();
+  }
+}

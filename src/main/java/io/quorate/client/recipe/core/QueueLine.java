@@ -1,0 +1,148 @@
+package io.quorate.client.recipe.core;
+
+import io.quorate.base.Bytes;
+import io.quorate.client.Change;
+import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Range;
+import io.quorate.client.RangeResult;
+import io.quorate.client.driver.Scope;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The line of the consumers of a queue. The n-th place claims the n-th free job, where delayed jobs
+ * that are due come first. A claim removes one place and one free job, so it changes no other pair,
+ * and all consumers claim in parallel. If programs disagree, the transaction of the claim decides.
+ */
+final class QueueLine extends LineCore<Take> {
+  /** A consumer that comes back within this time needs no new list. */
+  private static final Duration LINGER = Duration.ofSeconds(1);
+
+  /** The wall clock may be set, so it is read at least this often while a job is delayed. */
+  private static final long SLEEP_MICROS_MAX = TimeUnit.SECONDS.toMicros(10);
+
+  private final JobKeys keys;
+  private final QueueSettings.Memory memory;
+  private final Interval jobKeys;
+  private final Interval delayedKeys;
+  private final Interval claimKeys;
+  private final Map<Bytes, Take> waiting = new HashMap<>();
+  private final Set<String> claimed = new HashSet<>();
+  private @Nullable JobWindow jobs;
+  private @Nullable JobWindow delayed;
+  private @Nullable Scope alarm;
+  private long alarmMicros;
+
+  private QueueLine(Scope scope, QueueSettings settings) {
+    super(scope, settings.keys().all(), settings.keys().takers(), LINGER);
+    this.keys = settings.keys();
+    this.memory = settings.memory();
+    this.jobKeys = keys.jobs();
+    this.delayedKeys = keys.delayed();
+    this.claimKeys = keys.claims();
+  }
+
+  static QueueLine of(Scope user, QueueSettings settings) {
+    return user.shared(
+        QueueLine.class, settings.keys().name(), scope -> new QueueLine(scope, settings));
+  }
+
+  @Override
+  List<Range> otherReads() {
+    return List.of(Range.of(claimKeys).only(Range.Parts.KEYS));
+  }
+
+  @Override
+  void onList(Scope round, List<RangeResult> others) {
+    claimed.clear();
+    others.getFirst().kvs().forEach(kv -> claimed.add(idOfClaim(kv.key())));
+    jobs = new JobWindow(round, jobKeys, memory.jobs, this::update);
+    delayed = new JobWindow(round, delayedKeys, memory.delayed, this::update);
+  }
+
+  private String idOfClaim(Bytes claim) {
+    String rest = JobKeys.restOf(claimKeys, claim);
+    return rest.substring(0, Math.max(0, rest.lastIndexOf('/')));
+  }
+
+  @Override
+  void onChange(Change change) {
+    if (!claimKeys.contains(change.key())) {
+      Objects.requireNonNull(jobs).apply(change);
+      Objects.requireNonNull(delayed).apply(change);
+    } else if (change.isDelete()) {
+      claimed.remove(idOfClaim(change.key()));
+    } else {
+      claimed.add(idOfClaim(change.key()));
+    }
+  }
+
+  @Override
+  void onSeen(Take take) {
+    waiting.put(take.key, take);
+  }
+
+  @Override
+  void leave(Take take) {
+    waiting.remove(take.key, take);
+    super.leave(take);
+  }
+
+  @Override
+  void serve() {
+    Objects.requireNonNull(jobs).fit(claimed.size() + line.size());
+    Objects.requireNonNull(delayed).fit(claimed.size() + line.size());
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Iterator<KeyValue> places = line.iterator();
+    long now = scope.unixMicros();
+    for (Bytes job : delayed.keys) {
+      long due = JobKeys.numberOf(delayedKeys, job);
+      if (due > now) {
+        wakeAt(due, now);
+        break;
+      }
+      String rest = JobKeys.restOf(delayedKeys, job);
+      if (!match(places, job, rest.substring(rest.indexOf('/') + 1))) {
+        return;
+      }
+    }
+    for (Bytes job : jobs.keys) {
+      if (!match(places, job, JobKeys.restOf(jobKeys, job))) {
+        return;
+      }
+    }
+  }
+
+  /** Gives a free job to the next place; returns false if there is none. */
+  private boolean match(Iterator<KeyValue> places, Bytes job, String id) {
+    if (places.hasNext() && !claimed.contains(id)) {
+      Take take = waiting.get(places.next().key());
+      if (take != null) {
+        take.offer(job, id, revision);
+      }
+    }
+    return places.hasNext();
+  }
+
+  private void wakeAt(long dueMicros, long nowMicros) {
+    if (alarm != null && alarm.isOpen() && alarmMicros == dueMicros) {
+      return;
+    } else if (alarm != null) {
+      alarm.end();
+    }
+    alarmMicros = dueMicros;
+    long micros = Math.min(dueMicros - nowMicros, SLEEP_MICROS_MAX);
+    alarm = scope.after(Duration.ofNanos(TimeUnit.MICROSECONDS.toNanos(micros)), this::update);
+  }
+}
