@@ -350,7 +350,7 @@ public final class ClientBuilder {
 
   /**
    * Sets how long a read may receive nothing before it is also sent to another member; 2 s by
-   * default. A member with watches is probed after half of that silence, but at least 1 s.
+   * default. A member with watches is probed after half of that silence, within 1 to 5 s.
    */
   public ClientBuilder attemptTimeout(Duration timeout) {
     return withTimeouts(new Timeouts(settings.timeouts().call(), positive(timeout)));

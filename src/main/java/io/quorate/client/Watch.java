@@ -12,7 +12,7 @@ import java.util.List;
  * @param filter the changes to filter out
  * @param returnsPrevious whether changes contain the previous key
  * @param quiet the time without a signal after which the client requests a {@link
- *     WatchSignal.Bookmark}, which also shows that the member is alive; at least {@link #QUIET_MIN}
+ *     WatchSignal.Bookmark}; at least {@link #QUIET_MIN}
  */
 public record Watch(
     Interval keys, Begin begin, Filter filter, boolean returnsPrevious, Duration quiet) {

@@ -267,7 +267,7 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
     }
   }
 
-  // Keep-alive.
+  // Progress. Whether the member is alive is checked by the connection.
 
   private void scheduleChecks() {
     long millisMax = isInterrupted ? CATCH_UP_MILLIS : CHECK_MILLIS_MAX;
@@ -288,17 +288,15 @@ final class WatchSubscription extends StreamSubscription<WatchSignal, WatchReque
         closeStream("the member was behind");
         openStream();
       }
-    } else if ((isQuiet || isInterrupted) && requestProgress() && isQuiet) {
-      active.probe();
+    } else if (isQuiet || isInterrupted) {
+      requestProgress();
     }
   }
 
-  private boolean requestProgress() {
+  private void requestProgress() {
     GrpcStream<WatchRequest, WatchResponse> active = stream();
-    if (active == null || !isMessageRequested || !active.isReady()) {
-      return false;
+    if (active != null && isMessageRequested && active.isReady()) {
+      active.send(PROGRESS_REQUEST);
     }
-    active.send(PROGRESS_REQUEST);
-    return true;
   }
 }

@@ -119,7 +119,10 @@ final class LoadBalancer {
     this.threads = threads;
     this.dialer = dialer;
     this.watchSilenceMillis =
-        Math.max(Prober.PROBE_MILLIS_MAX, settings.timeouts().attempt().toMillis() / 2);
+        Math.clamp(
+            settings.timeouts().attempt().toMillis() / 2,
+            Prober.PROBE_MILLIS_MAX,
+            Subchannel.WATCH_PROBE_MILLIS);
     this.overdueMillisMax = Math.max(OVERDUE_MILLIS_MIN, settings.timeouts().call().toMillis());
     this.syncsMembers = settings.routing() == ChannelSettings.Routing.MEMBER_LIST;
   }

@@ -30,6 +30,9 @@ final class Subchannel {
   /** A response is late after this many round trips. */
   private static final int ROUND_TRIPS_MAX = 2;
 
+  /** A member with watches is probed at this interval, even if it keeps sending. */
+  static final long WATCH_PROBE_MILLIS = 5_000;
+
   private final Endpoint endpoint;
   private final LoadBalancer balancer;
   private final KnownStore store;
@@ -53,6 +56,9 @@ final class Subchannel {
 
   /** How long the latest probe took, or the dial if no probe has been answered since. */
   private volatile long roundTripNanos;
+
+  /** When that response arrived. */
+  private volatile long measuredNanos;
 
   Subchannel(Endpoint endpoint, Dialer dialer, LoadBalancer balancer, KnownStore store) {
     this(endpoint, dialer, balancer, store, false);
@@ -140,10 +146,11 @@ final class Subchannel {
 
   void onRoundTrip(long nanos) {
     roundTripNanos = nanos;
+    measuredNanos = balancer.nanoTime();
   }
 
   void onConnected(Http2ClientConnection http, long dialNanos) {
-    roundTripNanos = dialNanos;
+    onRoundTrip(dialNanos);
     prober = new Prober(this, http, balancer);
     run(eligibility.onConnected());
   }
@@ -236,14 +243,19 @@ final class Subchannel {
     }
   }
 
-  /** A paused member looks like one without events, so it is probed if its watches could move. */
+  /**
+   * A paused member looks like one without events, and a stuck one may still send something. One
+   * probe finds that out for all watches of the connection.
+   */
   private void guardWatches() {
     isGuardingWatches = streams.stream().anyMatch(MemberStream::isWatch);
     if (!isGuardingWatches) {
       return;
     }
     long millis = balancer.watchSilenceMillis();
-    if (prober != null && balancer.hasAlternativeTo(this)) {
+    if (TimeUnit.NANOSECONDS.toMillis(balancer.nanoTime() - measuredNanos) >= WATCH_PROBE_MILLIS) {
+      probe();
+    } else if (prober != null) {
       Http2ClientConnection http = prober.http();
       http.execute(() -> {
         if (http.isSilentFor(TimeUnit.MILLISECONDS.toNanos(millis))) {
