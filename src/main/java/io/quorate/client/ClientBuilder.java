@@ -324,7 +324,8 @@ public final class ClientBuilder {
    * As {@link #token(String)}, with a token that may change.
    *
    * @param issued is asked at first, and whenever a member rejects the token, on a thread that it
-   *     may block
+   *     may block for the call time-out. If it fails, or its token is refused, calls fail with
+   *     {@link ClientException.Unavailable}, and watches and recipes wait as during an outage
    */
   public ClientBuilder token(Supplier<String> issued) {
     return with(settings.with(new Credentials("", "", Optional.of(issued))))

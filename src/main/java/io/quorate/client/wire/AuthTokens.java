@@ -31,6 +31,9 @@ public final class AuthTokens {
   private volatile @Nullable String token;
   private @Nullable CompletableFuture<String> renewal;
 
+  /** Why the latest login has failed; null if it has not. */
+  private volatile @Nullable String loginFailure;
+
   /** {@code onLogin} runs whenever there is a new token. */
   public AuthTokens(Optional<Credentials> credentials, Transport channel, Runnable onLogin) {
     this.onLogin = onLogin;
@@ -47,6 +50,25 @@ public final class AuthTokens {
   /** Whether a call must wait for the first token. */
   public boolean isMissing() {
     return token == null && hasCredentials();
+  }
+
+  /**
+   * Whether the user supplies the tokens. Their rejection is then never final, since the supplier
+   * or the cluster may lag behind a rotation.
+   */
+  public boolean areSupplied() {
+    return credentials.filter(who -> who.source().isPresent() && who.user().isEmpty()).isPresent();
+  }
+
+  /** The failure of a call whose supplied tokens were all rejected with {@code text}. */
+  public static ClientException lateToken(String text) {
+    return SuppliedSecrets.outage("has a token that was refused: " + text, null);
+  }
+
+  /** Why there is no token, which a member cannot know; {@code rejection} is what it has said. */
+  String explain(String rejection) {
+    String why = loginFailure;
+    return why == null ? rejection : why;
   }
 
   /** Uses a token that somebody else has issued. */
@@ -91,15 +113,17 @@ public final class AuthTokens {
     CompletableFuture<String> started = new CompletableFuture<>();
     renewal = started;
     var _ =
-        issue(credentials.orElseThrow())
+        issue(credentials.orElseThrow(), isInvalid ? old : null)
             .whenComplete((issued, wrapped) -> {
               Throwable failure = wrapped == null ? null : ClientException.unwrap(wrapped);
               if (failure == null || isRefusal(failure, EtcdError.AUTH_NOT_ENABLED)) {
                 String next = failure == null ? issued : NONE;
+                loginFailure = null;
                 token = next;
                 started.complete(next);
                 onLogin.run();
               } else {
+                loginFailure = describe(failure);
                 if (failure instanceof ClientException.Refused) {
                   token = null;
                 }
@@ -109,13 +133,15 @@ public final class AuthTokens {
     return started;
   }
 
-  private CompletionStage<String> issue(Credentials who) {
+  private CompletionStage<String> issue(Credentials who, @Nullable String rejected) {
     if (who.source().isEmpty()) {
       return logIn(who.user(), who.password());
     }
     CompletionStage<String> secret = supplied.read(who.source().get());
     return who.user().isEmpty()
-        ? secret.thenApply(String::strip).whenComplete(supplied::report)
+        ? secret
+            .thenApply(String::strip)
+            .whenComplete((issued, failure) -> supplied.reportToken(issued, failure, rejected))
         : secret
             .thenCompose(password -> logIn(who.user(), password))
             .exceptionallyCompose(SuppliedSecrets::mayBeLate)
@@ -126,6 +152,14 @@ public final class AuthTokens {
     AuthenticateRequest request =
         AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
     return channel.call(RpcMethods.AUTHENTICATE, request, AuthenticateResponse::getToken);
+  }
+
+  /** Other messages quote the state of the connections, which is about to quote this one. */
+  private static String describe(Throwable failure) {
+    String text = String.valueOf(failure.getMessage());
+    return failure instanceof ClientException.Refused || text.startsWith(SuppliedSecrets.SUBJECT)
+        ? text
+        : "the login got no response";
   }
 
   private static boolean isRefusal(Throwable failure, EtcdError error) {
@@ -141,9 +175,12 @@ public final class AuthTokens {
     /** The calls that may hang at a time, each on a thread of its own. */
     private static final int CALLS_MAX = 16;
 
+    private static final String SUBJECT = "the supplier of credentials ";
+
     private final Transport channel;
     private final Semaphore calls = new Semaphore(CALLS_MAX);
     private final AtomicBoolean isFailing = new AtomicBoolean();
+    private volatile @Nullable String lastToken;
 
     SuppliedSecrets(Transport channel) {
       this.channel = channel;
@@ -188,10 +225,20 @@ public final class AuthTokens {
     }
 
     private static ClientException outage(String what, @Nullable Throwable cause) {
-      ClientException failure =
-          new ClientException.Unavailable("the supplier of credentials " + what);
+      ClientException failure = new ClientException.Unavailable(SUBJECT + what);
       failure.initCause(cause);
       return failure;
+    }
+
+    /** A token that was just rejected is logged, but used, since members may accept it later. */
+    void reportToken(
+        @Nullable String token, @Nullable Throwable failure, @Nullable String rejected) {
+      if (token != null && token.equals(rejected)) {
+        report(token, outage("has a token that was refused", null));
+      } else if (token == null || !token.equals(lastToken)) {
+        report(token, failure);
+      }
+      lastToken = token;
     }
 
     /** Logs the first of the logins that fail in a row. */

@@ -150,6 +150,13 @@ public final class GrpcChannel implements Transport {
   }
 
   @Override
+  public RetryDecision.Action actionAfter(GrpcStream<?, ?> ended, Code code, String text) {
+    RetryDecision.Action next = Transport.super.actionAfter(ended, code, text);
+    boolean isOutage = next == RetryDecision.Action.AUTHENTICATE && tokens.areSupplied();
+    return isOutage ? RetryDecision.Action.RETRY : next;
+  }
+
+  @Override
   public Optional<Future<?>> schedule(long millis, Runnable work) {
     return threads.schedule(millis, work);
   }

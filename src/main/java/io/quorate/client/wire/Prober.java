@@ -335,7 +335,7 @@ final class Prober {
     boolean mayLogIn = !eligibility.isIdentified() && balancer.tokens().hasCredentials();
     boolean isTokenRejected = actionAfter(code, text) == RetryDecision.Action.AUTHENTICATE;
     if (mayLogIn && isTokenRejected) {
-      run(eligibility.onTokenRejected(text, balancer.hasReadyMembers()));
+      run(eligibility.onTokenRejected(balancer.tokens().explain(text), balancer.hasReadyMembers()));
     } else if (mayLogIn && mayBeHeld) {
       run(eligibility.onProbeHeld(text));
     } else if (isRefusal(code, text)) {

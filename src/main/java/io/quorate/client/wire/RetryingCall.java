@@ -423,7 +423,9 @@ final class RetryingCall<Q extends MessageLite, A extends MessageLite, R> extend
 
   private void renewToken(Attempt failed, Code code, String text) {
     if (tokenRenewals++ >= TOKEN_RENEWALS_MAX || !channel.tokens().hasCredentials()) {
-      fail(refusal(code, text));
+      boolean isLate =
+          channel.tokens().areSupplied() && !text.equals(EtcdError.PERMISSION_DENIED.text());
+      fail(isLate ? AuthTokens.lateToken(text) : refusal(code, text));
       return;
     }
     reportRetry(failed.subchannel, text);
