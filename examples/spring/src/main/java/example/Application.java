@@ -5,13 +5,13 @@ import static io.quorate.client.blocking.BlockingClient.await;
 import io.quorate.client.Client;
 import io.quorate.client.recipe.Cache;
 import io.quorate.client.recipe.LeaderLatch;
-import java.time.Duration;
+import io.quorate.client.recipe.Session;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** The client comes from application.yaml. Spring closes these beans before it. */
+/** The client and the session come from application.yaml. Spring closes these beans first. */
 @SpringBootApplication
 public class Application {
   /** The service starts only when it has the flags. */
@@ -22,8 +22,8 @@ public class Application {
 
   /** Campaigns for as long as the service runs, also after it has lost the leadership. */
   @Bean
-  LeaderLatch latch(Client client, @Value("${server.address}:${server.port}") String address) {
-    return LeaderLatch.start(client, "service/leader", address, Duration.ofSeconds(10));
+  LeaderLatch latch(Session session, @Value("${server.address}:${server.port}") String address) {
+    return LeaderLatch.start(session, "service/leader", address);
   }
 
   public static void main(String[] args) {

@@ -8,6 +8,7 @@ import io.quorate.client.ClientBuilder;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.micrometer.ClientMetrics;
 import io.quorate.client.opentelemetry.ClientTracing;
+import io.quorate.client.recipe.Session;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -22,9 +23,9 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /**
- * Creates a {@link Client} and its {@link BlockingClient} if {@code quorate.client.endpoints} or
- * {@code quorate.client.discovery-domain} is set and the application has no client of its own. The
- * client connects in the background, and is closed with the context.
+ * Creates a {@link Client}, its {@link BlockingClient} and a {@link Session} if {@code
+ * quorate.client.endpoints} or {@code quorate.client.discovery-domain} is set and the application
+ * has no client of its own. The client connects in the background, and is closed with the context.
  */
 @AutoConfiguration
 @Conditional(OnClusterConfigured.class)
@@ -57,6 +58,13 @@ public final class QuorateClientAutoConfiguration {
   @ConditionalOnMissingBean
   BlockingClient quorateBlockingClient(Client quorateClient) {
     return quorateClient.blocking();
+  }
+
+  /** Spring closes it before the client on which it depends, so its keys are deleted at once. */
+  @Bean
+  @ConditionalOnMissingBean
+  Session quorateSession(Client quorateClient, QuorateClientProperties properties) {
+    return Session.of(quorateClient, properties.getSessionTtl());
   }
 
   /**

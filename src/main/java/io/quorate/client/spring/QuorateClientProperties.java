@@ -14,6 +14,8 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 final class QuorateClientProperties {
   static final String PREFIX = "quorate.client";
 
+  private static final Duration SESSION_TTL = Duration.ofSeconds(10);
+
   private final Ssl ssl = new Ssl();
   private List<String> endpoints = List.of();
   private String discoveryDomain = "";
@@ -24,6 +26,7 @@ final class QuorateClientProperties {
   private @Nullable Duration attemptTimeout;
   private boolean memberSync = true;
   private String namespace = "";
+  private Duration sessionTtl = SESSION_TTL;
 
   public List<String> getEndpoints() {
     return endpoints;
@@ -95,6 +98,14 @@ final class QuorateClientProperties {
 
   public void setNamespace(String namespace) {
     this.namespace = namespace;
+  }
+
+  public Duration getSessionTtl() {
+    return sessionTtl;
+  }
+
+  public void setSessionTtl(Duration sessionTtl) {
+    this.sessionTtl = sessionTtl;
   }
 
   public Ssl getSsl() {

@@ -17,16 +17,23 @@ import io.quorate.client.CallListener;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState;
+import io.quorate.client.Lease;
+import io.quorate.client.LeaseState;
+import io.quorate.client.Put;
 import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.micrometer.ClientMetrics;
+import io.quorate.client.recipe.Session;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.RpcMethods;
+import io.quorate.embedded.Quorate;
 import io.quorate.net.dns.StubDns;
 import io.quorate.proto.etcd.AuthenticateRequest;
+import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AutoClose;
@@ -43,6 +50,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.health.registry.HealthContributorRegistry;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
 
 @Tag("slow")
@@ -96,6 +104,50 @@ class AutoConfigurationTest {
     assertThat(store.history().get(0).events().get(0).getKv().getKey().toStringUtf8())
         .isEqualTo(key);
     await().until(() -> member.connections() == 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"other=1,10", "quorate.client.session-ttl=1m,60"})
+  void sessionIsClosedBeforeTheClient(String property, long seconds) {
+    try (Quorate server = Quorate.start();
+        Client observer = Client.at(server.endpoints().getFirst().toString()).open()) {
+      unconfigured
+          .withPropertyValues("quorate.client.endpoints=" + server.endpoints().getFirst(), property)
+          .run(context -> {
+            Session session = context.getBean(Session.class);
+            Lease lease = Stages.get(session.lease());
+            SignalRecorder<LeaseState> states = new SignalRecorder<>();
+            lease.states().subscribe(states);
+            await().until(() -> !states.items().isEmpty());
+            assertThat(states.items()).startsWith(new LeaseState.Held(Duration.ofSeconds(seconds)));
+            Stages.get(session.client().put(Put.of("k", "v").withLease(lease.id())));
+            context.close();
+            assertThat(Stages.get(lease.lost()).reason()).isEqualTo(LeaseState.Reason.RELEASED);
+            assertThat(Stages.get(observer.get("k"))).isEmpty();
+          });
+    }
+  }
+
+  @Test
+  void applicationMayHaveItsOwnSession() {
+    runner
+        .withUserConfiguration(OwnSession.class)
+        .run(context -> assertThat(context).getBeanNames(Session.class).containsExactly("own"));
+  }
+
+  static class OwnSession {
+    @Bean
+    Session own(Client client) {
+      return Session.of(client, Duration.ofMinutes(1));
+    }
+  }
+
+  @Test
+  void refusesASessionTtlThatIsNotPositive() {
+    runner
+        .withPropertyValues("quorate.client.session-ttl=0s")
+        .run(context ->
+            assertThat(context).getFailure().rootCause().hasMessageContaining("must be positive"));
   }
 
   @ParameterizedTest

@@ -56,6 +56,7 @@ class MetadataTest {
     Map.of(
             "quorate.client.call-timeout", Timeouts.DEFAULT.call(),
             "quorate.client.attempt-timeout", Timeouts.DEFAULT.attempt(),
+            "quorate.client.session-ttl", new QuorateClientProperties().getSessionTtl(),
             "management.health.quorate.timeout", QuorateHealthAutoConfiguration.TIMEOUT)
         .forEach((name, timeout) ->
             assertThat(
