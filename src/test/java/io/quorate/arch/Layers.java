@@ -604,6 +604,7 @@ final class Layers {
     rules.put("handlers", servedByGeneratedHandlers());
     rules.put("clock", clientUsesItsClock());
     rules.put("pool", clientAvoidsTheCommonPool());
+    rules.put("recipes", recipesActThroughTheirScope());
     addOwnersOfLibraries(rules);
     return rules;
   }
@@ -663,6 +664,21 @@ final class Layers {
     return names.stream()
         .filter(name -> !mayImport(listedPackage(names.get(0)), listedPackage(name)))
         .toList();
+  }
+
+  private ArchRule recipesActThroughTheirScope() {
+    String impure =
+        "java\\.util\\.concurrent\\.(?!TimeUnit|CompletionStage).*|java\\.lang\\.(Thread|System\\$Logger)"
+            + "|.*\\.client\\.(wire\\..*|flow\\..*|driver\\.(Driver|Operation))";
+    return classes()
+        .that()
+        .resideInAPackage(root + ".client.recipe.core")
+        .should()
+        .onlyDependOnClassesThat()
+        .haveNameNotMatching(impure)
+        .andShould(callOnlyDeterministicMethods())
+        .andShould(neverIterateHashTables())
+        .as("the cores of recipes are deterministic, and act only through their scope");
   }
 
   private ArchRule clientUsesItsClock() {

@@ -74,6 +74,7 @@ class LayersTest {
     "handlers,server.BypassesHandler",
     "clock,client.BypassesClock.now",
     "clock,client.BypassesClock.later",
+    "recipes,client.recipe.core.HasFuture",
     "pool,client.UsesCommonPool.stage",
     "pool,client.UsesCommonPool.timer",
     "pool,client.UsesCommonPool.pool",

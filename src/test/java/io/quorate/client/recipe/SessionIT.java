@@ -65,6 +65,18 @@ class SessionIT extends RecipeFixture {
   }
 
   @Test
+  void closeDeletesTheKeysOnAnInterruptedThread() {
+    try (Client own = open();
+        Session session = Session.of(own, TTL);
+        Mutex.Held _ = Mutex.of(session, "interrupted").acquireBlocking()) {
+      Stages.get(LeaderLatch.start(session, "interrupted/latch", "me").awaitLeadership());
+      Thread.currentThread().interrupt();
+    }
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(keys("interrupted")).isZero();
+  }
+
+  @Test
   void timeoutNamesAForeignKey() {
     Stages.get(client.put("foreign/config", "v"));
     await()

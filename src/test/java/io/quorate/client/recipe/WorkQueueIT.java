@@ -12,6 +12,7 @@ import io.quorate.client.codec.Codec;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -114,7 +115,7 @@ class WorkQueueIT extends RecipeFixture {
   }
 
   @Test
-  void jobCostsFiveCallsWith64Consumers() {
+  void jobCostsFourCallsWith64Consumers() {
     AtomicInteger calls = new AtomicInteger();
     CallListener counting =
         _ -> {
@@ -135,6 +136,16 @@ class WorkQueueIT extends RecipeFixture {
         takes.add(queue.take());
         awaitKeys("cost/takers", i);
       }
+      // A job of each kind shows that the consumers' copy of the queue is complete.
+      Stages.get(queue.offerAfter(-1L, Duration.ZERO));
+      Stages.get(queue.offer(-1L));
+      for (int i = 0; i < 2; i++) {
+        Stages.get(Stages.get(takes.remove()).ack());
+      }
+      for (int i = 63; i <= 64; i++) {
+        takes.add(queue.take());
+        awaitKeys("cost/takers", i);
+      }
       int before = calls.get();
       for (long i = 0; i < 100; i++) {
         Stages.get(queue.offer(i));
@@ -142,7 +153,7 @@ class WorkQueueIT extends RecipeFixture {
         takes.add(queue.take());
         awaitKeys("cost/takers", 64);
       }
-      assertThat(calls.get() - before).isBetween(400, 500);
+      assertThat(calls.get() - before).isEqualTo(400);
     }
   }
 

@@ -4,13 +4,12 @@ import io.quorate.base.Bytes;
 import io.quorate.client.Change;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
-import io.quorate.client.Range;
 import io.quorate.client.RangeResult;
-import io.quorate.client.Txn;
-import io.quorate.client.driver.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -41,10 +40,8 @@ final class JobWindow {
   /** The keys below the horizon. */
   final NavigableSet<Bytes> keys = new TreeSet<>();
 
-  private final Scope scope;
   private final Interval all;
   private final Extent extent;
-  private final Runnable onPage;
   private Bytes horizon;
 
   /** The page that is being read, and the changes in it since. */
@@ -52,11 +49,9 @@ final class JobWindow {
 
   private final List<Change> duringPage = new ArrayList<>();
 
-  JobWindow(Scope scope, Interval all, Extent extent, Runnable onPage) {
-    this.scope = scope;
+  JobWindow(Interval all, Extent extent) {
     this.all = all;
     this.extent = extent;
-    this.onPage = onPage;
     this.horizon = all.key();
   }
 
@@ -71,21 +66,23 @@ final class JobWindow {
     }
   }
 
-  /** Reads or drops keys, so that there are a few more than {@code demand}. */
-  void fit(int demand) {
+  /**
+   * Aims at a few more keys than {@code demand}.
+   *
+   * @return the keys of which {@link #add} must get the first {@link #PAGE}
+   */
+  Optional<Interval> fit(int demand) {
     if (page != null) {
-      return;
+      return Optional.empty();
     }
     while (keys.size() > demand + SPARE_PAGES_MAX * PAGE) {
       horizon = keys.removeLast();
       extent.horizon = horizon;
     }
     if (keys.size() < demand + PAGE / 2 && !horizon.equals(all.end())) {
-      Interval next = Interval.between(horizon, endOfPage());
-      page = next;
-      Range read = Range.of(next).only(Range.Parts.KEYS).limit(PAGE);
-      scope.txn(Txn.when().then(read), result -> add(next, result.range(0)));
+      page = Interval.between(horizon, endOfPage());
     }
+    return Optional.ofNullable(page);
   }
 
   private Bytes endOfPage() {
@@ -98,7 +95,8 @@ final class JobWindow {
         : JobKeys.in(all, JobKeys.digits(position + extent.span));
   }
 
-  private void add(Interval read, RangeResult result) {
+  void add(RangeResult result) {
+    Interval read = Objects.requireNonNull(page);
     List<KeyValue> found = result.kvs();
     if (result.more()) {
       horizon = found.getLast().key().concat(Bytes.wrap(new byte[1]));
@@ -116,6 +114,5 @@ final class JobWindow {
     found.forEach(kv -> keys.add(kv.key()));
     duringPage.forEach(this::apply);
     duringPage.clear();
-    onPage.run();
   }
 }

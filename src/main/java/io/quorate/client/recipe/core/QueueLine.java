@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class QueueLine extends LineCore<Take> {
   private final Interval claimKeys;
   private final Map<Bytes, Take> waiting = new HashMap<>();
   private final Set<String> claimed = new HashSet<>();
+  private @Nullable Scope round;
   private @Nullable JobWindow jobs;
   private @Nullable JobWindow delayed;
   private @Nullable Scope alarm;
@@ -63,10 +65,11 @@ final class QueueLine extends LineCore<Take> {
 
   @Override
   void onList(Scope round, List<RangeResult> others) {
+    this.round = round;
     claimed.clear();
     others.getFirst().kvs().forEach(kv -> claimed.add(idOfClaim(kv.key())));
-    jobs = new JobWindow(round, jobKeys, memory.jobs, this::update);
-    delayed = new JobWindow(round, delayedKeys, memory.delayed, this::update);
+    jobs = new JobWindow(jobKeys, memory.jobs);
+    delayed = new JobWindow(delayedKeys, memory.delayed);
   }
 
   private String idOfClaim(Bytes claim) {
@@ -99,8 +102,8 @@ final class QueueLine extends LineCore<Take> {
 
   @Override
   void serve() {
-    Objects.requireNonNull(jobs).fit(claimed.size() + line.size());
-    Objects.requireNonNull(delayed).fit(claimed.size() + line.size());
+    fit(Objects.requireNonNull(jobs));
+    fit(Objects.requireNonNull(delayed));
     if (waiting.isEmpty()) {
       return;
     }
@@ -121,6 +124,20 @@ final class QueueLine extends LineCore<Take> {
       if (!match(places, job, JobKeys.restOf(jobKeys, job))) {
         return;
       }
+    }
+  }
+
+  private void fit(JobWindow window) {
+    Optional<Interval> page = window.fit(claimed.size() + line.size());
+    if (page.isPresent()) {
+      Range read = Range.of(page.get()).only(Range.Parts.KEYS).limit(JobWindow.PAGE);
+      Objects.requireNonNull(round)
+          .call(
+              client -> client.range(read),
+              found -> {
+                window.add(found);
+                update();
+              });
     }
   }
 
