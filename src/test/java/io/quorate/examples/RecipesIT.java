@@ -27,6 +27,7 @@ import io.quorate.client.recipe.Stm;
 import io.quorate.client.recipe.Stm.Done;
 import io.quorate.client.recipe.TypedCache;
 import io.quorate.client.recipe.WorkQueue;
+import io.quorate.client.recipe.Worker;
 import io.quorate.testkit.SignalRecorder;
 import io.quorate.testkit.SingleServerFixture;
 import io.quorate.testkit.Stages;
@@ -210,6 +211,22 @@ class RecipesIT extends SingleServerFixture {
     long limit = limits.get("limits/orders").orElse(100L);
     limits.close();
     assertThat(limit).isEqualTo(100);
+  }
+
+  @Test
+  void runsAWorker() {
+    try (Session session = Session.of(client, Duration.ofSeconds(10))) {
+      WorkQueue<String> queue =
+          WorkQueue.of(session, "outbox", Codec.TEXT)
+              .maxAttempts(5)
+              .claimTimeout(Duration.ofMinutes(1));
+      Worker worker = queue.start(8, job -> System.out.println("sending " + job.value()));
+      BlockingClient.await(queue.offer("welcome alice"));
+      BlockingClient.await(queue.offerAfter("remind alice", Duration.ofDays(1)));
+      BlockingClient.await(worker.stop(Duration.ofSeconds(30)));
+    }
+    assertThat(Stages.get(client.count(Interval.prefix("outbox/delayed/")))).isOne();
+    assertThat(Stages.get(client.count(Interval.prefix("outbox/takers/")))).isZero();
   }
 
   @Test

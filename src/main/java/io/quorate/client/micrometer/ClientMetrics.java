@@ -11,15 +11,20 @@ import io.quorate.client.CallListener;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.ConnectionState.Status;
+import io.quorate.client.driver.Driver;
+import io.quorate.client.driver.Driver.Tally;
+import io.quorate.client.recipe.WorkQueue;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the timer {@code quorate.client.calls} by {@code method} and {@code outcome}, the counter
- * {@code quorate.client.retries} by {@code method}, and the gauge {@code quorate.client.connection}
- * by {@code state}. No tag depends on keys, endpoints or error texts. Thread-safe.
+ * Records the calls and the connection of a client, and the state of its recipes, in meters whose
+ * names begin with {@code quorate.client}. No tag depends on keys, endpoints or error texts.
+ * Thread-safe.
  */
 public final class ClientMetrics implements CallListener {
   private final MeterRegistry registry;
@@ -49,7 +54,7 @@ public final class ClientMetrics implements CallListener {
             .withRegistry(registry);
   }
 
-  /** Reports the connection state of {@code client}, instead of any client before it. */
+  /** Reports the connection and the recipes of {@code client}, instead of any client before it. */
   public void monitor(Client client) {
     if (monitored.getAndSet(client) != null) {
       return;
@@ -61,6 +66,33 @@ public final class ClientMetrics implements CallListener {
           .tag("state", status.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
+    tally("locks.held", Tally.HELD_LOCKS, "Locks and permits that are held", Tags.empty());
+    tally("leaderships", Tally.LEADERSHIPS, "Elections that this client leads", Tags.empty());
+    tally("caches", Tally.FOLLOWING_CACHES, "Open caches", Tags.of("standing", "following"));
+    tally("caches", Tally.RESYNCING_CACHES, "Open caches", Tags.of("standing", "resyncing"));
+    gauge("recipes.waiting", Driver::waiting, "Recipes that wait out a failure", Tags.empty());
+  }
+
+  /**
+   * Reports the jobs of {@code queue}, and the attempts of that object and its copies, with its
+   * name as the tag {@code queue}. A second queue with the same name is ignored.
+   */
+  public void monitorQueue(WorkQueue<?> queue) {
+    new QueueMeters(queue, registry.config().clock())
+        .register(registry, tags.and("queue", queue.name()));
+  }
+
+  private void tally(String name, Tally tally, String description, Tags own) {
+    gauge(name, driver -> driver.count(tally), description, own);
+  }
+
+  private void gauge(String name, ToIntFunction<Driver> read, String description, Tags own) {
+    Gauge.builder(
+            "quorate.client." + name,
+            () -> read.applyAsInt(Driver.of(Objects.requireNonNull(monitored.get()))))
+        .description(description)
+        .tags(tags.and(own))
+        .register(registry);
   }
 
   private boolean isIn(Status status) {

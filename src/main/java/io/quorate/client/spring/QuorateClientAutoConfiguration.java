@@ -9,6 +9,7 @@ import io.quorate.client.blocking.BlockingClient;
 import io.quorate.client.micrometer.ClientMetrics;
 import io.quorate.client.opentelemetry.ClientTracing;
 import io.quorate.client.recipe.Session;
+import io.quorate.client.recipe.WorkQueue;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -82,9 +83,15 @@ public final class QuorateClientAutoConfiguration {
     }
 
     @Bean
-    SmartInitializingSingleton quorateConnectionGauge(
-        ObjectProvider<ClientMetrics> metrics, Client quorateClient) {
-      return () -> metrics.forEach(each -> each.monitor(quorateClient));
+    SmartInitializingSingleton quorateGauges(
+        ObjectProvider<ClientMetrics> metrics,
+        Client quorateClient,
+        ObjectProvider<WorkQueue<?>> queues) {
+      return () ->
+          metrics.forEach(each -> {
+            each.monitor(quorateClient);
+            queues.forEach(each::monitorQueue);
+          });
     }
   }
 

@@ -135,7 +135,7 @@ class ClientMetricsTest {
       Stages.get(client.put("k", "v"));
     }
     assertThat(registry.getMeters())
-        .hasSize(6)
+        .hasSize(11)
         .allMatch(meter -> "east".equals(meter.getId().getTag("cluster")));
   }
 

@@ -21,10 +21,12 @@ import io.quorate.client.Lease;
 import io.quorate.client.LeaseState;
 import io.quorate.client.Put;
 import io.quorate.client.blocking.BlockingClient;
+import io.quorate.client.codec.Codec;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.micrometer.ClientMetrics;
 import io.quorate.client.recipe.Session;
+import io.quorate.client.recipe.WorkQueue;
 import io.quorate.client.wire.Endpoint;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.embedded.Quorate;
@@ -307,6 +309,24 @@ class AutoConfigurationTest {
   }
 
   @Test
+  void monitorsEachQueueBean() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    runner
+        .withBean(MeterRegistry.class, () -> registry)
+        .withUserConfiguration(Mail.class)
+        .run(_ ->
+            assertThat(registry.find("quorate.client.queue.backlog").tag("queue", "mail").gauge())
+                .isNotNull());
+  }
+
+  static class Mail {
+    @Bean
+    WorkQueue<String> mail(Session session) {
+      return WorkQueue.of(session, "mail", Codec.TEXT);
+    }
+  }
+
+  @Test
   void metricsOfTheApplicationReplaceTheDefault() {
     MeterRegistry registry = new SimpleMeterRegistry();
     runner
@@ -315,7 +335,7 @@ class AutoConfigurationTest {
         .run(context -> {
           put(context);
           assertThat(registry.getMeters())
-              .hasSize(5)
+              .hasSize(10)
               .allMatch(meter -> meter.getId().getTag("own") != null);
         });
   }
