@@ -2,12 +2,8 @@ package io.quorate.client;
 
 import io.quorate.testkit.Stages;
 import java.time.Duration;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Flow.Publisher;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.testng.annotations.AfterMethod;
 import org.testng.annotations.Test;
 
 /**
@@ -18,8 +14,6 @@ import org.testng.annotations.Test;
 public class RenewedLeasePublisherTckTest extends ClientPublisherTck<LeaseState> {
   private static final Duration TTL = Duration.ofSeconds(60);
 
-  private @Nullable ScheduledExecutorService renewals;
-
   @Override
   public long maxElementsFromPublisher() {
     return publisherUnableToSignalOnComplete();
@@ -28,21 +22,8 @@ public class RenewedLeasePublisherTckTest extends ClientPublisherTck<LeaseState>
   @Override
   public Publisher<LeaseState> createFlowPublisher(long elements) {
     Lease lease = Stages.get(client().lease(TTL));
-    ScheduledExecutorService begun = Executors.newSingleThreadScheduledExecutor();
-    renewals = begun;
-    begun.scheduleAtFixedRate(
-        () -> lease.renewed(TTL, System.nanoTime() + TTL.toNanos()), 0, 1, TimeUnit.MILLISECONDS);
+    keepRunning(() -> lease.renewed(TTL, System.nanoTime() + TTL.toNanos()));
     return lease.states();
-  }
-
-  /** Runs before the client is closed. */
-  @AfterMethod(alwaysRun = true)
-  public void stopRenewals() {
-    ScheduledExecutorService begun = renewals;
-    if (begun != null) {
-      begun.shutdownNow();
-      renewals = null;
-    }
   }
 
   /** There is no failed publisher, since the loss of a lease is not an error. */

@@ -21,11 +21,15 @@ public class SnapshotPublisherTckTest extends ClientPublisherTck<Bytes> {
   public Publisher<Bytes> createFlowPublisher(long elements) {
     byte[] content = new byte[(int) Math.max(0, elements - 1)];
     member().maintenance().snapshot(FakeMaintenance.parts(content, 1), Status.OK);
-    return client().maintenance().snapshot();
+    return snapshot(client());
   }
 
   @Override
   public Publisher<Bytes> failed(Client closed) {
-    return closed.maintenance().snapshot();
+    return snapshot(closed);
+  }
+
+  Publisher<Bytes> snapshot(Client client) {
+    return client.maintenance().snapshot();
   }
 }
