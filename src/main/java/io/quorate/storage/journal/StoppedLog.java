@@ -76,10 +76,9 @@ public final class StoppedLog implements Closeable {
    * their files. The later entries move to a new segment in one record, so that a crash leaves the
    * log whole.
    *
-   * @return the later entries
    * @throws IOException if they exceed {@code movedBytesMax}, or a file remains
    */
-  public List<LogEntry> eraseTo(long index, long term, long movedBytesMax) throws IOException {
+  public void eraseTo(long index, long term, long movedBytesMax) throws IOException {
     GroupState group = Objects.requireNonNull(log.state().group(LogEvent.PERSISTENCE_ID));
     long last = group.lastIndex();
     List<LogEntry> later = last > index ? read(index + 1, last, movedBytesMax) : List.of();
@@ -106,7 +105,6 @@ public final class StoppedLog implements Closeable {
     if (log.hasFilesBefore(boundary.join())) {
       throw new IOException("its files cannot be deleted");
     }
-    return later;
   }
 
   @Override

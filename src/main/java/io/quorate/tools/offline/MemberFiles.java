@@ -23,6 +23,7 @@ import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -179,14 +180,16 @@ public final class MemberFiles implements AutoCloseable {
 
   /**
    * Copies the store into a file without free pages, which replaces it atomically. Erases compacted
-   * values as a running member does. If some remain, it frees the space and then fails.
+   * values as a running member does. If a compaction is unfinished, it only frees the space, and
+   * then fails.
    */
   public Defragmented defragment() throws IOException, DataDirException {
-    Defragmented result;
+    long before;
+    long after;
     StoreMeta meta;
     long removedTo;
     try (LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
-      long before = store.fileBytes();
+      before = store.fileBytes();
       // A stopped member writes nothing else, so the copy may take the reserve.
       long needed = store.copyBytes();
       long free = Volume.of(dir.store()).freeBytes();
@@ -194,9 +197,7 @@ public final class MemberFiles implements AutoCloseable {
         throw new DiskFullException(dir.store(), needed, free);
       }
       store.finishDefragmentation(store.beginDefragmentation().run());
-      long erased = SecretErasure.run(dir.store(), owner().identity().clusterId(), store);
-      dir.deleteEtcdFiles();
-      result = new Defragmented(before, store.fileBytes(), erased);
+      after = store.fileBytes();
       meta = store.meta();
       removedTo = store.compactionProgress().finished();
     } catch (RuntimeException e) {
@@ -204,16 +205,16 @@ public final class MemberFiles implements AutoCloseable {
       throw new IOException(e.getMessage(), e);
     }
     // Only the member, which has its flags, can copy a compaction to the undo history.
-    if (meta != null && (eraseLog(meta) || removedTo < meta.compacted())) {
+    if (meta != null && (removedTo < meta.compacted() || logCompactsFurther(meta))) {
       throw new IOException(
           "the store is defragmented, but still has deleted values: a compaction is unfinished;"
               + " start the member, and defragment it again");
     }
-    return result;
+    return new Defragmented(before, after, meta == null || meta.compacted() <= 0 ? 0 : erase(meta));
   }
 
-  /** Deletes the entries that the store has; returns whether a later one compacts further. */
-  private boolean eraseLog(StoreMeta store) throws IOException, DataDirException {
+  /** Whether an entry that the store lacks is a later compaction. */
+  private boolean logCompactsFurther(StoreMeta store) throws IOException, DataDirException {
     if (!dir.hasJournal()) {
       return false;
     }
@@ -222,19 +223,52 @@ public final class MemberFiles implements AutoCloseable {
         throw new IOException("a snapshot has replaced it, and the member has not started since");
       }
       try (StoppedLog log = StoppedLog.open(log())) {
-        return log.eraseTo(store.appliedIndex(), store.appliedTerm(), UNAPPLIED_BYTES_MAX).stream()
-            .filter(entry -> entry.kind() != LogEntry.Kind.CONF_CHANGE && !entry.data().isEmpty())
-            .anyMatch(entry ->
-                CommandCodec.decode(entry.data()).command()
-                        instanceof StateMachineCommand.Compact compaction
-                    && compaction.revision() > store.compacted());
+        for (long next = store.appliedIndex() + 1; next <= log.lastIndex(); ) {
+          List<LogEntry> entries = log.read(next, log.lastIndex(), UNAPPLIED_BYTES_MAX);
+          if (entries.stream().anyMatch(entry -> compactsBeyond(entry, store.compacted()))) {
+            return true;
+          }
+          next = entries.getLast().index() + 1;
+        }
+        return false;
       }
     } catch (IOException e) {
-      throw new IOException(
-          "the store is defragmented, but the Raft log still has deleted values: "
-              + FileErrors.reason(e),
-          e);
+      throw logRemains(e);
     }
+  }
+
+  private static boolean compactsBeyond(LogEntry entry, long revision) {
+    return entry.kind() != LogEntry.Kind.CONF_CHANGE
+        && !entry.data().isEmpty()
+        && CommandCodec.decode(entry.data()).command()
+            instanceof StateMachineCommand.Compact compaction
+        && compaction.revision() > revision;
+  }
+
+  /** Erases the other copies of compacted values; returns how many the undo history had. */
+  private long erase(StoreMeta meta) throws IOException, DataDirException {
+    long erased;
+    try (LmdbStore store = new LmdbStore(dir.store(), InitialStore.MAP_BYTES)) {
+      erased = SecretErasure.run(dir.store(), owner().identity().clusterId(), store);
+      dir.deleteEtcdFiles();
+    } catch (RuntimeException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    if (dir.hasJournal()) {
+      try (StoppedLog log = StoppedLog.open(log())) {
+        log.eraseTo(meta.appliedIndex(), meta.appliedTerm(), UNAPPLIED_BYTES_MAX);
+      } catch (IOException e) {
+        throw logRemains(e);
+      }
+    }
+    return erased;
+  }
+
+  private static IOException logRemains(IOException why) {
+    return new IOException(
+        "the store is defragmented, but the Raft log still has deleted values: "
+            + FileErrors.reason(why),
+        why);
   }
 
   /** Makes the next start continue the cluster alone; returns the file that says so. */

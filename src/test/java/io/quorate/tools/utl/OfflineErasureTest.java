@@ -1,6 +1,7 @@
 package io.quorate.tools.utl;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Client;
@@ -42,16 +43,42 @@ class OfflineErasureTest extends UtlFixture {
     return found;
   }
 
+  /** As a takeover does. */
+  private Path leaveFilesOfEtcd() throws IOException {
+    return Files.createDirectories(dir.resolve("member/etcd/wal"));
+  }
+
+  private String entries() {
+    assertThat(run("dump", "log", dir.toString())).as(err.toString()).isZero();
+    return out.toString().lines().filter(line -> line.startsWith("entry ")).collect(joining("\n"));
+  }
+
+  @Test
+  void erasesNothingIfTheStoreWasNeverCompacted() throws Exception {
+    try (TestMember member = TestMember.start(dir, "--data-dir=" + dir);
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      client.put("key", SECRET).toCompletableFuture().join();
+    }
+    Path etcd = leaveFilesOfEtcd();
+    String before = entries();
+    assertThat(run("defrag", "--data-dir=" + dir)).as(err.toString()).isZero();
+    assertThat(dir.resolve("member/store/gen-2")).exists();
+    assertThat(entries()).isNotEmpty().isEqualTo(before);
+    assertThat(etcd).exists();
+  }
+
   @Test
   void erasesTheLog() throws Exception {
     TestMember member = TestMember.start(dir, "--data-dir=" + dir);
     try (member) {
       forget(member, true);
     }
+    Path etcd = leaveFilesOfEtcd();
     assertThat(filesWithSecret()).anyMatch(file -> file.toString().endsWith(".log"));
     assertThat(run("defrag", "--data-dir=" + dir)).as(err.toString()).isZero();
     assertThat(err.toString()).endsWith("values erased from the undo history: 3\n");
     assertThat(filesWithSecret()).isEmpty();
+    assertThat(etcd).doesNotExist();
     try (TestMember again = member.startAgain(dir, "--data-dir=" + dir);
         Client client = Client.at("127.0.0.1:" + again.clients()).open()) {
       assertThat(client.put("other", "v").toCompletableFuture().join().revision()).isEqualTo(6);
@@ -59,7 +86,7 @@ class OfflineErasureTest extends UtlFixture {
   }
 
   @Test
-  void failsDuringACompaction() throws Exception {
+  void failsDuringACompactionAndErasesNothing() throws Exception {
     try (TestMember member =
         TestMember.start(
             dir,
@@ -68,9 +95,30 @@ class OfflineErasureTest extends UtlFixture {
             "--compaction-sleep-interval=1h")) {
       forget(member, false);
     }
+    Path etcd = leaveFilesOfEtcd();
+    String before = entries();
     assertThat(run("defrag", "--data-dir=" + dir)).isOne();
     assertThat(err.toString()).contains("is defragmented, but still has deleted values");
     assertThat(dir.resolve("member/store/gen-2")).exists();
+    assertThat(entries()).isNotEmpty().isEqualTo(before);
+    assertThat(etcd).exists();
+  }
+
+  @Test
+  void failsIfOnlyTheLogHasTheCompaction() throws Exception {
+    Path store = dir.resolve("member/store/gen-1/data.mdb");
+    TestMember member = TestMember.start(dir, "--data-dir=" + dir);
+    member.close();
+    byte[] earlier = Files.readAllBytes(store);
+    try (TestMember again = member.startAgain(dir, "--data-dir=" + dir)) {
+      forget(again, true);
+    }
+    // As after a crash before the next checkpoint.
+    Files.write(store, earlier);
+    String before = entries();
+    assertThat(run("defrag", "--data-dir=" + dir)).isOne();
+    assertThat(err.toString()).contains("a compaction is unfinished");
+    assertThat(entries()).isEqualTo(before);
   }
 
   @Test
