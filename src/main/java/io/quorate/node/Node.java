@@ -8,6 +8,7 @@ import io.quorate.node.config.NodeSettings;
 import io.quorate.node.lease.LeaseActor;
 import io.quorate.node.lease.LeasePort;
 import io.quorate.node.members.NodeCluster;
+import io.quorate.node.raft.LogSettlement;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.ProposalObserver;
@@ -39,8 +40,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * #start} blocks.
  */
 public final class Node implements MemberFacts {
-  private static final Duration SETTLE_POLL = Duration.ofMillis(100);
-
   /**
    * The listeners of a member, which are called from the first entry on.
    *
@@ -278,26 +277,7 @@ public final class Node implements MemberFacts {
 
   /** Completes when the entries that the log has now are applied, or have been replaced. */
   public CompletionStage<?> whenSettled() {
-    CompletableFuture<Boolean> settled = new CompletableFuture<>();
-    requests().ask(raft -> raft.log().last(), 0L).thenAccept(last -> pollSettled(last, settled));
-    return settled;
-  }
-
-  /** The read index covers what a follower has forwarded to the leader. */
-  private void pollSettled(long last, CompletableFuture<Boolean> settled) {
-    requests()
-        .ask(raft -> raft.log().applied() >= Math.min(last, raft.log().last()), false)
-        .thenCompose(isApplied ->
-            isApplied && hasLeader()
-                ? requests().readIndex().handle((_, failure) -> failure == null)
-                : CompletableFuture.completedStage(false))
-        .thenAccept(isSettled -> {
-          if (isSettled) {
-            settled.complete(true);
-          } else {
-            threads().schedule(SETTLE_POLL, () -> pollSettled(last, settled));
-          }
-        });
+    return new LogSettlement(requests(), parts.state, threads()).whenSettled();
   }
 
   /** Whether {@code bytes} more fit into the space quota. */
