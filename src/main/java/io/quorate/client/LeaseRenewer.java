@@ -341,6 +341,7 @@ final class LeaseRenewer implements Transport.Listener {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same stream, not an equal one.
   private final class Receiver
       extends GrpcStream.Receiver<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
     @Override

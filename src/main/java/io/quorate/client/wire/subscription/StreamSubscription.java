@@ -111,6 +111,7 @@ public abstract class StreamSubscription<T, Q extends MessageLite, A extends Mes
     fail(new ClientException.Closed());
   }
 
+  @SuppressWarnings("ReferenceEquality") // The same stream, not an equal one.
   private final class Receiver extends GrpcStream.Receiver<Q, A> {
     @Override
     public void onOpen(GrpcStream<Q, A> opened) {

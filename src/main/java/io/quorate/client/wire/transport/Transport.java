@@ -105,7 +105,7 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Runs {@code work} repeatedly while an I/O thread is blocked, on other threads and possibly
-   * concurrently. It has no effect on a {@linkplain #openSibling sibling}.
+   * concurrently. It has no effect on a channel that uses the threads of another.
    */
   void whileBlocked(Consumer<Watchdog.Stall> work);
 
