@@ -181,6 +181,16 @@ class WorkerIT extends RecipeFixture {
   }
 
   @Test
+  void closingTheSessionCostsItsJobNoAttempt() {
+    WorkQueue<String> queue = offered("closed", "a").maxAttempts(1);
+    try (Session other = Session.of(client, TTL)) {
+      var _ = WorkQueue.of(other, "closed", Codec.TEXT).takeBlocking();
+    }
+    assertThat(keys("closed")).isOne();
+    assertThat(queue.takeBlocking().attempt()).isOne();
+  }
+
+  @Test
   void aWorkerSaysThatTheStoreIsFullAndGoesOn() {
     WorkQueue<String> queue = offered("full", "a");
     long member = Stages.get(client.cluster().members()).getFirst().id();

@@ -282,8 +282,9 @@ public final class JobCore {
         // The operations for false comparisons leave the claim, so a repetition would run them
         // twice.
         boolean isRepeatable = own.otherwise().stream().allMatch(Op::isRead);
+        Patience patience = isPlain ? Patience.OUTAGE_OR_FULL : Patience.OUTAGE;
         sending.retry(
-            why -> isRepeatable && claim.share().isHeld() && Patience.OUTAGE.test(why), this::send);
+            why -> isRepeatable && claim.share().isHeld() && patience.test(why), this::send);
       }
     }
 

@@ -88,6 +88,10 @@ public final class SessionCore implements Shares {
         client -> client.lease(ttl),
         lease -> {
           SessionLease granted = new SessionLease(scope, lease, ttl, isShared);
+          if (current != null) {
+            // A late renewal must not revive a lease that was replaced.
+            current.lose(SessionLease.UNRENEWED);
+          }
           current = granted;
           call.end();
           new LinkedHashMap<>(requests)

@@ -37,6 +37,10 @@ final class SessionLease {
   /** Beyond this, the key whose write is the oldest is no longer suspect. */
   static final int SUSPECTS_MAX = 100_000;
 
+  /** The clock may end a lease before the client has reported it. */
+  static final LeaseState.Lost UNRENEWED =
+      new LeaseState.Lost(LeaseState.Reason.UNRENEWED, "no member renewed the lease in time");
+
   private static final Duration FIRST_SWEEP = Duration.ofMillis(500);
 
   final Lease lease;
@@ -141,9 +145,9 @@ final class SessionLease {
     }
   }
 
-  /** Whether the keys will go with the lease, so that no share needs to delete its own. */
-  boolean isEnding() {
-    return !scope.isOpen() || !session.isOpen();
+  /** Whether the lease is about to be revoked. */
+  boolean isClosing() {
+    return !session.isOpen();
   }
 
   /** Returns false if another share uses {@code key}. */

@@ -34,6 +34,7 @@ public final class Share {
   private final Map<Bytes, List<Op>> keys = new LinkedHashMap<>();
 
   private @Nullable Scope lastWrite;
+  private boolean hasReachedStore;
   private boolean isAbandoned;
 
   Share(SessionLease owner, Scope holder, String id) {
@@ -72,13 +73,15 @@ public final class Share {
   /** Why a share that is not held has ended. Thread-safe. */
   public LeaseState.Lost loss() {
     if (holder.isOpen()) {
-      // The clock may end the lease before the client has reported it.
-      return new LeaseState.Lost(Reason.UNRENEWED, "no member renewed the lease in time");
+      return SessionLease.UNRENEWED;
     }
     return switch (holder.cause()) {
       case null -> new LeaseState.Lost(Reason.RELEASED, "it was released");
       case RecipeException.Lost lost -> new LeaseState.Lost(lost.reason(), "" + lost.getMessage());
-      case RecipeException other -> new LeaseState.Lost(Reason.RELEASED, "" + other.getMessage());
+      case RecipeException.Closed why ->
+          new LeaseState.Lost(Reason.RELEASED, "" + why.getMessage());
+      case RecipeException.TimedOut why ->
+          new LeaseState.Lost(Reason.RELEASED, "" + why.getMessage());
       case ClientException.Closed _ -> new LeaseState.Lost(Reason.CLOSED, "the client was closed");
       case Throwable refusal ->
           new LeaseState.Lost(Reason.UNRENEWED, "cannot watch its key: " + refusal.getMessage());
@@ -124,11 +127,12 @@ public final class Share {
     boolean mayExist = keys.containsKey(key);
     reserve(key);
     keys.put(key, onRelease);
-    Scope call = owner.scope.child(why -> onWriteFailed(attempt, key, why));
+    Scope call = owner.scope.child(why -> onWriteFailed(attempt, key, mayExist, why));
     lastWrite = call;
     call.txn(
         txn,
         result -> {
+          hasReachedStore = true;
           if (!result.succeeded() && !mayExist) {
             forget(key);
           }
@@ -137,10 +141,14 @@ public final class Share {
         });
   }
 
-  private void onWriteFailed(Scope attempt, Bytes key, Throwable why) {
+  private void onWriteFailed(Scope attempt, Bytes key, boolean mayExist, Throwable why) {
     if (why instanceof ClientException.Ambiguous) {
+      hasReachedStore = true;
       owner.suspect(key);
-    } else if (Trouble.of(why) == Trouble.LOSS) {
+    } else if (!mayExist) {
+      forget(key);
+    }
+    if (Trouble.of(why) == Trouble.LOSS) {
       owner.lose(new LeaseState.Lost(Reason.GONE, String.valueOf(why.getMessage())));
     }
     attempt.fail(why);
@@ -165,7 +173,9 @@ public final class Share {
 
   void release(Consumer<@Nullable Throwable> done) {
     keys.keySet().forEach(key -> owner.stopUsing(key, this));
-    if (lastWrite == null || owner.isEnding()) {
+    // The end of the lease deletes the keys, but does nothing else.
+    boolean isPlain = keys.values().stream().allMatch(List::isEmpty);
+    if (lastWrite == null || !owner.scope.isOpen() || (isPlain && owner.isClosing())) {
       done.accept(null);
     } else {
       lastWrite.onEnd(_ -> deleteKeys(done));
@@ -173,7 +183,7 @@ public final class Share {
   }
 
   private void deleteKeys(Consumer<@Nullable Throwable> done) {
-    if (keys.isEmpty()) {
+    if (keys.isEmpty() || !hasReachedStore) {
       done.accept(null);
       return;
     }
