@@ -7,17 +7,26 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.FilterReply;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Silences the members during a run, or with {@code -Dsim.log} prints their log in virtual time.
+ * Silences members and clients during a run, or with {@code -Dsim.log} prints their log in virtual
+ * time.
  */
 public final class SimLog extends TurboFilter {
   private static final boolean PRINTS = Boolean.getBoolean("sim.log");
 
+  /** What clients have logged as errors, for which no fault is a reason. */
+  final List<String> clientErrors = new ArrayList<>();
+
   private final LoggerContext logs = (LoggerContext) LoggerFactory.getILoggerFactory();
+  private final java.util.logging.Logger client =
+      java.util.logging.Logger.getLogger("io.quorate.client");
   private final AppenderBase<ILoggingEvent> printer =
       new AppenderBase<>() {
         @Override
@@ -34,7 +43,21 @@ public final class SimLog extends TurboFilter {
   /** The next lines are those of {@code member}. */
   public static void enter(long member, long nanos) {
     if (PRINTS) {
-      Thread.currentThread().setName("%.4f m%d".formatted(nanos / 1e9, member));
+      enter("m" + member, nanos);
+    }
+  }
+
+  /** The next lines are those of {@code process}. */
+  public static void enter(String process, long nanos) {
+    if (PRINTS) {
+      Thread.currentThread().setName("%.4f %s".formatted(nanos / 1e9, process));
+    }
+  }
+
+  /** Prints a line of the present process, on one line. */
+  public static void print(Supplier<String> line) {
+    if (PRINTS) {
+      System.out.println(Thread.currentThread().getName() + " " + line.get().replace('\n', ' '));
     }
   }
 
@@ -43,10 +66,18 @@ public final class SimLog extends TurboFilter {
     printer.start();
     logs.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(printer);
     logs.addTurboFilter(this);
+    client.setFilter(line -> {
+      print(() -> line.getMessage() + " " + Objects.toString(line.getThrown(), ""));
+      if (line.getLevel().equals(java.util.logging.Level.SEVERE)) {
+        clientErrors.add(line.getMessage() + " " + line.getThrown());
+      }
+      return false;
+    });
   }
 
   @Override
   public void stop() {
+    client.setFilter(null);
     logs.getTurboFilterList().remove(this);
     logs.getLogger(Logger.ROOT_LOGGER_NAME).detachAppender(printer);
   }

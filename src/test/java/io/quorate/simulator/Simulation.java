@@ -65,7 +65,7 @@ final class Simulation {
       holders.add(new SimLeaseClient(i, cluster.world, cluster::pick));
       holders.get(i).start();
     }
-    for (int i = 0; i < WATCHERS; i++) {
+    for (int i = 0; i < WATCHERS && workload != Workload.RECIPES; i++) {
       KeyRange range =
           i % 2 == 0
               ? new KeyRange(Bytes.utf8("k"), Bytes.utf8("m"))
@@ -91,6 +91,9 @@ final class Simulation {
     log.start();
     try {
       runPhases(seconds);
+      if (!log.clientErrors.isEmpty()) {
+        throw new AssertionError("a client logs an error: " + log.clientErrors.getFirst());
+      }
     } catch (AssertionError e) {
       throw new AssertionError(
           "%s%nat %.4f s: %s".formatted(e.getMessage(), cluster.time.now() / 1e9, cluster), e);
@@ -119,6 +122,8 @@ final class Simulation {
       new SimWaits(cluster).run(seconds);
     } else if (workload == Workload.ERASURES) {
       new SimErasures(cluster).run();
+    } else if (workload == Workload.RECIPES) {
+      new SimRecipes(cluster).run(seconds);
     }
     cluster.heal();
     cluster.time.after(2 * VirtualTime.SECONDS, () -> holders.forEach(SimLeaseClient::stop));

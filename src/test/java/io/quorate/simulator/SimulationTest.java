@@ -33,7 +33,7 @@ class SimulationTest {
   private static final int RUNS_MAX = 300;
 
   /** The sum of the usual numbers of new seeds. */
-  private static final double USUAL_SEEDS = 540;
+  private static final double USUAL_SEEDS = 600;
 
   /** The listed seeds may miss this share of the faults, since the rarest take dozens of runs. */
   private static final double RARE_SHARE = 0.1;
@@ -76,7 +76,8 @@ class SimulationTest {
             "WAITS:3",
             "DISASTERS:3",
             "ROLLBACKS:3",
-            "ERASURES:3");
+            "ERASURES:3",
+            "RECIPES:3");
   }
 
   @ParameterizedTest
@@ -119,7 +120,8 @@ class SimulationTest {
     "ROLLBACKS, 3, 30",
     "ROLLBACKS, 5, 10",
     "ERASURES, 3, 20",
-    "ERASURES, 5, 10"
+    "ERASURES, 5, 10",
+    "RECIPES, 3, 60"
   })
   @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
@@ -161,6 +163,7 @@ class SimulationTest {
       case DISASTERS -> EnumSet.range(SimFault.FORCED_CLUSTER, SimFault.WIPED_JOINER);
       case ROLLBACKS -> EnumSet.range(SimFault.ROLLED_BACK_DISK, SimFault.OTHER_DIGEST);
       case ERASURES -> EnumSet.range(SimFault.COMPRESSED_VALUE, SimFault.INCOMPLETE_ERASURE);
+      case RECIPES -> EnumSet.range(SimFault.LOST_RESPONSE, SimFault.DEAD_LETTER);
     };
   }
 

@@ -109,7 +109,7 @@ public final class SwarmConfig {
     operatorMillis = draw(random, 30, 100, 700);
     reconfigurePerMille = mild ? 0 : draw(random, 0, elects ? 900 : 0, 300, 900);
     leadershipMillis = mild ? 0 : draw(random, 0, 0, 20, 100, 1_000);
-    clients = faultFree ? 1 : draw(random, 1, 3, 5, 8);
+    clients = workload == Workload.RECIPES ? 1 : draw(random, 1, 3, 5, 8);
     coarseHints = random.chance(300);
 
     faultFree = !workload.hasNemesis();
@@ -123,7 +123,8 @@ public final class SwarmConfig {
     applyMicros = draw(random, APPLY_MICROS, APPLY_MICROS, mild ? 10_000 : 50_000);
     thinkMillis = draw(random, mild ? 100 : 5, THINK_MILLIS, 300);
     clientTimeoutMillis = faultFree ? 3_000 : draw(random, mild ? 300 : 50, 300, 3_000);
-    leaseClients = elects ? 0 : faultFree ? 6 : draw(random, 0, 2, 6);
+    leaseClients =
+        elects || workload == Workload.RECIPES ? 0 : faultFree ? 6 : draw(random, 0, 2, 6);
     leaseClientMillis = draw(random, 50, 200, 1_500);
     mailboxMicros = draw(random, MAILBOX_MICROS, MAILBOX_MICROS, 50_000, 3_000_000);
     checkpointSeconds = draw(random, 1, 2, 300);

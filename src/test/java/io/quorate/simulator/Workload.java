@@ -17,10 +17,15 @@ public enum Workload {
   /** Disks return to earlier states; see {@link SimRollbacks}. */
   ROLLBACKS,
   /** Defragmentations meet other features; see {@link SimErasures}. */
-  ERASURES;
+  ERASURES,
+  /** Programs use the recipes of the Java client; see {@link SimRecipes}. */
+  RECIPES;
 
   /** Whether the {@link SimNemesis} and the {@link SimOperator} run. */
   boolean hasNemesis() {
-    return this != WAITS && this != DISASTERS && this != ROLLBACKS && this != ERASURES;
+    return switch (this) {
+      case CONSENSUS, API, SITES, ELECTIONS -> true;
+      case WAITS, DISASTERS, ROLLBACKS, ERASURES, RECIPES -> false;
+    };
   }
 }

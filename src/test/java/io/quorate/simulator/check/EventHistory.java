@@ -9,6 +9,7 @@ import io.quorate.proto.etcd.KeyValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -57,16 +58,20 @@ public final class EventHistory {
 
   /** The mod revision of {@code key} at {@code revision}; 0 if it did not exist. */
   public long modRevision(ByteString key, long revision) {
-    Bytes wanted = bytes(key);
+    return pair(bytes(key), revision).map(MvccKeyValue::modRevision).orElse(0L);
+  }
+
+  /** The pair of {@code key} at {@code revision}. */
+  public Optional<MvccKeyValue> pair(Bytes key, long revision) {
     for (List<Change> changes : revisions.headMap(revision, true).descendingMap().values()) {
       for (int i = changes.size() - 1; i >= 0; i--) {
         MvccKeyValue kv = changes.get(i).kv();
-        if (kv.key().equals(wanted)) {
-          return kv.isTombstone() ? 0 : kv.modRevision();
+        if (kv.key().equals(key)) {
+          return kv.isTombstone() ? Optional.empty() : Optional.of(kv);
         }
       }
     }
-    return 0;
+    return Optional.empty();
   }
 
   /** The first revision above {@code revision} with an event that {@code watch} must get, or 0. */

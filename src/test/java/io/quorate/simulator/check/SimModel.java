@@ -16,12 +16,15 @@ import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
+import io.quorate.proto.etcd.KeyValue;
 import io.quorate.proto.etcd.LeaseGrantRequest;
 import io.quorate.proto.etcd.LeaseGrantResponse;
 import io.quorate.proto.etcd.LeaseRevokeRequest;
 import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
+import io.quorate.proto.etcd.RangeRequest;
+import io.quorate.proto.etcd.RangeResponse;
 import io.quorate.proto.etcd.ResponseHeader;
 import io.quorate.proto.etcd.WatchCreateRequest;
 import io.quorate.proto.etcd.WatchResponse;
@@ -105,6 +108,14 @@ public final class SimModel {
   /** The revision of the newest compaction, or -1. */
   public long compacted() {
     return states.newest().compacted();
+  }
+
+  /** The newest pairs whose keys begin with {@code prefix}. */
+  public List<KeyValue> pairs(String prefix) {
+    ByteString first = ByteString.copyFromUtf8(prefix);
+    ByteString end = first.concat(ByteString.copyFrom(new byte[] {-1}));
+    Message request = RangeRequest.newBuilder().setKey(first).setRangeEnd(end).build();
+    return ((RangeResponse) ask(new Call(Call.Method.RANGE, request))).getKvsList();
   }
 
   /** Whether the proposal {@code id}, which is applied, created {@code revision}. */
@@ -257,7 +268,8 @@ public final class SimModel {
     }
   }
 
-  private static Message message(Call call, CommandResponse response) {
+  /** The response to {@code call} as a client reads it. */
+  public static Message message(Call call, CommandResponse response) {
     if (response instanceof CommandResponse.Written written) {
       return KvMessages.encode(written.result());
     }

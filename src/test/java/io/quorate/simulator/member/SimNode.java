@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.base.Incarnation;
+import io.quorate.chaos.grammar.Call;
+import io.quorate.chaos.grammar.CallResult;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.AuthState;
 import io.quorate.core.auth.User;
@@ -360,16 +362,23 @@ public final class SimNode extends SimMachine {
   public void propose(SimRequest.Proposal proposal, Waiter waiter) {
     AtomicLong number = new AtomicLong();
     call(
-        at -> {
-          CompletionStage<CommandResponse> response = proposal.submitTo(at.requests());
+        _ -> {
+          CompletionStage<CommandResponse> response = submit(proposal);
           number.set(lastProposal);
-          if (!response.toCompletableFuture().isDone()) {
-            world.invariants().model().proposed(number.get(), proposal);
-          }
-          awaited.add(number.get());
-          return response.whenComplete((done, failure) -> awaited.remove(number.get()));
+          return response;
         },
         response -> waiter.done(number.get(), response));
+  }
+
+  /** Proposes from a task of the process, and tells the model. */
+  public CompletionStage<CommandResponse> submit(SimRequest.Proposal proposal) {
+    CompletionStage<CommandResponse> response = proposal.submitTo(node.requests());
+    long number = lastProposal;
+    if (!response.toCompletableFuture().isDone()) {
+      world.invariants().model().proposed(number, proposal);
+    }
+    awaited.add(number);
+    return response.whenComplete((done, failure) -> awaited.remove(number));
   }
 
   /** Serves {@code read}; {@code waiter} gets the revision of the store, unless the read fails. */
@@ -395,11 +404,17 @@ public final class SimNode extends SimMachine {
 
   /** Compares the answer to {@code read} with the model; returns the revision of the store. */
   private Optional<Long> answer(SimRequest.Read read) {
-    long index = node.state().summary().appliedIndex();
     return tryRead(view -> {
-      world.invariants().model().checkRead(index, read.call(), SimReader.answer(view, read.call()));
+      answer(view, read.call());
       return view.revision();
     });
+  }
+
+  /** Answers a call that only reads, and compares the answer with the model. */
+  public CallResult answer(StoreView view, Call call) {
+    CallResult answer = SimReader.answer(view, call);
+    world.invariants().model().checkRead(node.state().summary().appliedIndex(), call, answer);
+    return answer;
   }
 
   /** Empty while the store is being replaced, or if the read meets damage that was injected. */
