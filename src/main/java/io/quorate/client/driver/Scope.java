@@ -305,16 +305,16 @@ public final class Scope extends Lifetime {
   /**
    * Runs code of the application on a thread of its own, which the end of this scope interrupts.
    *
-   * @param onReturn gets the failure of {@code code}, even after the end
+   * @param onReturn gets the text of the failure of {@code code}, even after the end
    */
-  public void spawn(String item, UserCode.Action code, Consumer<@Nullable Throwable> onReturn) {
+  public void spawn(String item, UserCode.Action code, Consumer<@Nullable String> onReturn) {
     effect(_ -> {
       AtomicBoolean hasReturned = new AtomicBoolean();
       Runnable interrupt =
           driver
               .scheduler()
               .spawn(() -> {
-                Throwable failure = UserCode.block(name, item, code);
+                String failure = UserCode.block(name, item, code);
                 hasReturned.set(true);
                 driver.run(() -> onReturn.accept(failure));
               });

@@ -1,5 +1,6 @@
 package io.quorate.client.driver;
 
+import io.quorate.client.codec.CodecException;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -17,8 +18,8 @@ public final class UserCode {
   private static final System.Logger LOG = System.getLogger("io.quorate.client");
   private static final ScopedValue<Boolean> IN_CALLBACK = ScopedValue.newInstance();
 
-  /** What a call has returned, or else what it has thrown. */
-  public record Outcome<T>(@Nullable T value, @Nullable Throwable failure) {}
+  /** What a call has returned, or else what it has thrown, and the text of that. */
+  public record Outcome<T>(@Nullable T value, @Nullable Throwable failure, String reason) {}
 
   /** Code without a result. */
   public interface Action {
@@ -51,30 +52,46 @@ public final class UserCode {
         : CompletableFuture.failedFuture(Objects.requireNonNull(outcome.failure()));
   }
 
-  /** Runs code that may block, and returns its failure. An interrupted return is no success. */
-  static @Nullable Throwable block(String recipe, String item, Action code) {
-    Throwable failure =
-        guard(
-                recipe,
-                () -> item,
-                () -> {
-                  code.run();
-                  if (Thread.interrupted()) {
-                    throw new InterruptedException("it has returned with its thread interrupted");
-                  }
-                  return true;
-                })
-            .failure();
+  /**
+   * Runs code that may block. An interrupted return is no success.
+   *
+   * @return the text of its failure; null if there is none
+   */
+  static @Nullable String block(String recipe, String item, Action code) {
+    Callable<Boolean> uninterrupted =
+        () -> {
+          code.run();
+          if (Thread.interrupted()) {
+            throw new InterruptedException("it has returned with its thread interrupted");
+          }
+          return true;
+        };
+    Outcome<Boolean> outcome = guard(recipe, () -> item, uninterrupted);
     var _ = Thread.interrupted();
-    return failure;
+    return outcome.failure() == null ? null : outcome.reason();
   }
 
   private static <T> Outcome<T> guard(String recipe, Supplier<String> item, Callable<T> code) {
     try {
-      return new Outcome<>(code.call(), null);
+      return new Outcome<>(code.call(), null, "");
     } catch (Throwable e) {
-      LOG.log(Level.WARNING, recipe + ": " + item.get() + " has failed", e);
-      return new Outcome<>(null, e);
+      String text = recipe + ": " + item.get() + " has failed";
+      try {
+        LOG.log(Level.WARNING, text, e);
+      } catch (Throwable unprintable) {
+        LOG.log(Level.WARNING, text + " with " + describe(e));
+      }
+      Throwable cause = e instanceof CodecException ? e.getCause() : null;
+      return new Outcome<>(null, e, describe(cause == null ? e : cause));
+    }
+  }
+
+  /** The text of an exception of the application, whose methods are its code, too. */
+  public static String describe(Throwable thrown) {
+    try {
+      return Objects.requireNonNull(thrown.toString());
+    } catch (Throwable e) {
+      return thrown.getClass().getName();
     }
   }
 

@@ -6,8 +6,11 @@ import io.quorate.client.LeaseState;
 import io.quorate.client.Txn;
 import io.quorate.client.TxnResult;
 import io.quorate.client.driver.Operation;
+import io.quorate.client.driver.Scope;
+import io.quorate.client.driver.UserCode;
 import io.quorate.client.recipe.core.JobCore;
 import io.quorate.client.recipe.core.Share;
+import io.quorate.client.wire.ClientFuture;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -24,7 +27,11 @@ public final class Job<T> implements AutoCloseable {
   private final Share share;
   private final T value;
 
-  Job(JobCore core, T value) {
+  /** Whether a worker ends the attempt when its handler returns. */
+  private final boolean hasWorker;
+
+  Job(JobCore core, T value, boolean hasWorker) {
+    this.hasWorker = hasWorker;
     this.core = core;
     this.share = core.claim.share();
     this.value = value;
@@ -70,7 +77,8 @@ public final class Job<T> implements AutoCloseable {
    *     delivered again
    */
   public CompletionStage<Void> ack() {
-    return this.<Void>start(call -> core.ack(call.scope(), null, _ -> call.succeed(null)));
+    return this.<@Nullable Void>start(
+        call -> core.ack(call.scope(), null, _ -> call.succeed(null)));
   }
 
   /**
@@ -97,17 +105,19 @@ public final class Job<T> implements AutoCloseable {
    * WorkQueue#maxAttempts last attempt}. Has no effect if the claim has ended.
    *
    * @param why its text is stored with a dead letter
-   * @return completes when the claim has ended
+   * @return completes when the attempt has ended
    */
   public CompletionStage<Void> fail(Throwable why) {
-    Objects.requireNonNull(why, "why");
-    return share
-        .holder()
+    String reason = UserCode.describe(Objects.requireNonNull(why, "why"));
+    ClientFuture<Void> settled = new ClientFuture<>();
+    Scope scope = share.holder();
+    scope
         .driver()
-        .get(() -> {
-          core.fail(why);
-          return Endings.finished(share.holder());
+        .run(() -> {
+          core.fail(reason);
+          core.whenSettled(() -> scope.tell(() -> settled.complete(null)));
         });
+    return settled;
   }
 
   /**
@@ -118,9 +128,16 @@ public final class Job<T> implements AutoCloseable {
     return Endings.release(share);
   }
 
-  /** Releases the job, and waits for that as {@link Session#close()} does. */
+  /**
+   * Releases the job, and waits for that as {@link Session#close()} does. In the handler of a
+   * {@link Worker}, it makes the attempt fail instead, unless the job is acknowledged.
+   */
   @Override
   public void close() {
-    Endings.await(release());
+    if (hasWorker) {
+      share.holder().driver().run(core::markClosed);
+    } else {
+      Endings.await(release());
+    }
   }
 }

@@ -153,27 +153,27 @@ public final class WorkQueue<T> {
   }
 
   /**
-   * As {@link #offer(Object)}, for a job that is delivered after {@code delay}, and then before
-   * those without one. The clocks of the producer and of the consumers measure the delay.
+   * As {@link #offer(Object)}, for a job that joins the queue after {@code delay}. The clocks of
+   * the producer and of the consumers measure the delay.
    */
   public CompletionStage<String> offerAfter(T value, Duration delay) {
     String id = nextId(scheduler.unixMicros());
-    return RecipeFuture.of(session.client().put(delayed(id, value, delay)), _ -> id);
+    return RecipeFuture.of(delay(id, value, delay, Txn.when()), _ -> id);
   }
 
   /**
    * As {@link #offerAfter(Object, Duration)}, with a transaction as in {@link #offer(Object, Txn)}.
    */
   public CompletionStage<TxnResult> offerAfter(T value, Duration delay, Txn txn) {
-    Put put = delayed(nextId(scheduler.unixMicros()), value, delay);
     return RecipeFuture.of(
-        session.client().txn(Txn.when().then(txn.then(put))),
+        delay(nextId(scheduler.unixMicros()), value, delay, txn),
         response -> JobCore.resultOf(txn, response));
   }
 
-  private Put delayed(String id, T value, Duration delay) {
+  private CompletionStage<TxnResult> delay(String id, T value, Duration delay, Txn txn) {
     Bytes key = keys.delayed(scheduler.unixMicros(), delay, id);
-    return session.client().typed(codec).putOf(key, value);
+    Put put = session.client().typed(codec).putOf(key, value);
+    return session.client().txn(JobCore.offering(Txn.when(), txn, put));
   }
 
   private <R> CompletionStage<R> append(T value, Txn txn, BiFunction<String, TxnResult, R> mapper) {
@@ -184,8 +184,7 @@ public final class WorkQueue<T> {
     Put put = client.typed(codec).putOf(JobKeys.in(jobs, id), value);
     Interval later = Interval.between(put.key(), jobs.end());
     Txn append =
-        Txn.when(JobKeys.isEmpty(later))
-            .then(txn.then(put))
+        JobCore.offering(Txn.when(JobKeys.isEmpty(later)), txn, put)
             .otherwise(
                 Range.of(later).sorted(Range.SortBy.KEY, true).limit(1).only(Range.Parts.KEYS));
     CompletionStage<R> appended =
@@ -197,7 +196,9 @@ public final class WorkQueue<T> {
               }
               String last = idAfter(response.range(0).first().orElseThrow().key());
               return client
-                  .txn(Txn.when().then(txn.then(Put.of(JobKeys.in(jobs, last), put.value()))))
+                  .txn(
+                      JobCore.offering(
+                          Txn.when(), txn, Put.of(JobKeys.in(jobs, last), put.value())))
                   .thenApply(second -> mapper.apply(last, second));
             });
     return RecipeFuture.of(appended, result -> result);
@@ -238,7 +239,9 @@ public final class WorkQueue<T> {
         .<Job<T>>start(
             keys.describe(),
             call ->
-                taking().start(call.scope(), (job, value) -> call.handOver(new Job<>(job, value))));
+                taking()
+                    .start(
+                        call.scope(), (job, value) -> call.handOver(new Job<>(job, value, false))));
   }
 
   /** As {@link #take()}, but waits as {@link BlockingClient#await} does. */
@@ -250,7 +253,8 @@ public final class WorkQueue<T> {
    * Passes each job to {@code handler} on a virtual thread, for up to {@code concurrency} jobs at a
    * time. If the handler returns without having called {@code ack}, the job is acknowledged. If it
    * throws anything, returns with its thread interrupted, or its own {@code ack} does not remove
-   * the job, that is logged, and the attempt {@linkplain Job#fail fails}.
+   * the job, that is logged, and the attempt {@linkplain Job#fail fails}. The loss of its claim
+   * interrupts it.
    */
   public Worker start(int concurrency, Handler<T> handler) {
     Objects.requireNonNull(handler, "handler");
@@ -263,7 +267,7 @@ public final class WorkQueue<T> {
                 scope,
                 settings,
                 taking(),
-                (job, value) -> () -> handler.handle(new Job<>(job, value))));
+                (job, value) -> () -> handler.handle(new Job<>(job, value, true))));
   }
 
   /**

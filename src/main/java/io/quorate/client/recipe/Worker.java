@@ -2,6 +2,7 @@ package io.quorate.client.recipe;
 
 import io.quorate.client.driver.Scope;
 import io.quorate.client.recipe.core.WorkerCore;
+import io.quorate.client.wire.ClientFuture;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -44,13 +45,21 @@ public final class Worker extends Recipe {
    * Takes no more jobs, and lets the running ones finish. After {@code within}, it interrupts the
    * remaining handlers, waits a second for them, and releases their jobs.
    *
-   * @return completes when all its jobs are acknowledged, failed or released. If it fails, the
-   *     claims expire after the time to live
+   * @return completes when all its jobs are acknowledged, failed or released, but at most five
+   *     seconds after {@code within}. Never fails: a claim that no member could be told of expires
+   *     with its lease
    */
   public CompletionStage<Void> stop(Duration within) {
     Objects.requireNonNull(within, "within");
     step(_ -> Objects.requireNonNull(core).stop(within));
-    return driver.get(() -> Endings.finished(scope()));
+    ClientFuture<Void> stopped = new ClientFuture<>();
+    driver.run(() -> {
+      Scope waiting = scope().detached();
+      waiting.onEnd(_ -> waiting.tell(() -> stopped.complete(null)));
+      scope().onEnd(_ -> waiting.after(Endings.CLOSE_WITHIN, waiting::end));
+      scope().onFinished(_ -> waiting.end());
+    });
+    return stopped;
   }
 
   @Override

@@ -9,10 +9,14 @@ import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.client.Client;
 import io.quorate.client.Compare;
+import io.quorate.client.Delete;
+import io.quorate.client.Interval;
+import io.quorate.client.LeaseState;
 import io.quorate.client.Maintenance;
 import io.quorate.client.Txn;
 import io.quorate.client.codec.Codec;
 import io.quorate.client.micrometer.ClientMetrics;
+import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +24,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -188,6 +193,108 @@ class WorkerIT extends RecipeFixture {
     }
     assertThat(keys("closed")).isOne();
     assertThat(queue.takeBlocking().attempt()).isOne();
+  }
+
+  @Test
+  void retriesDoNotStarveOtherJobs() {
+    WorkQueue<String> queue = offered("fair", "bad", "bad", "good").backoff(MOMENT, MOMENT);
+    List<String> seen = new CopyOnWriteArrayList<>();
+    queue.consume(job -> {
+      seen.add(job.value());
+      Thread.sleep(MOMENT.multipliedBy(10));
+      assertThat(job.value()).isEqualTo("good");
+    });
+    until(() -> seen.size() >= 3);
+    assertThat(seen).startsWith("bad", "bad", "good");
+  }
+
+  @Test
+  void theLargestJobThatCanBeOfferedCanBecomeADeadLetter() {
+    WorkQueue<String> queue = offered("large").maxAttempts(2).backoff(MOMENT, MOMENT);
+    int size = 3 << 19;
+    while (!Stages.get(queue.offer("x".repeat(size)).handle((id, _) -> id != null))) {
+      size -= 256;
+    }
+    queue.consume(_ -> {
+      throw new IOException("\u20ac".repeat(2_000));
+    });
+    assertThat(awaitDeadLetters(queue, 1).getFirst().value()).hasSize(size);
+  }
+
+  @Test
+  void aJobThatIsTooLargeToBeMovedWaitsUnderItsClaim() {
+    Stages.get(client.put("stuck/items/jobs/0000000000000001-0", "x".repeat((3 << 19) - 100)));
+    WorkQueue<String> queue = offered("stuck", "good").backoff(TTL, TTL);
+    queue.consume(job -> assertThat(job.value().length()).isLessThan(10));
+    until(() -> queue.attempts().acknowledged() == 1);
+    assertThat(Stages.get(queue.counts())).isEqualTo(new WorkQueue.Counts(1, 0, 1, 0));
+  }
+
+  @Test
+  void anExceptionWithoutATextAndAClosedJobFailTheAttempt() {
+    WorkQueue<String> queue = offered("odd", "mute", "closed").maxAttempts(1);
+    queue.consume(job -> {
+      try (job) {
+        if (job.value().equals("mute")) {
+          throw new MuteException();
+        }
+      }
+    });
+    assertThat(awaitDeadLetters(queue, 2))
+        .map(DeadLetter::reason)
+        .containsExactly(MuteException.class.getName(), "its handler has closed it");
+  }
+
+  private static final class MuteException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new UnsupportedOperationException();
+    }
+  }
+
+  @Test
+  void aDeletedJobDoesNotReturn() {
+    Job<String> job = offered("deleted", "a").takeBlocking();
+    Stages.get(client.delete(Delete.of(Interval.prefix("deleted/items/jobs/"))));
+    Stages.get(job.fail(new IOException()));
+    assertThat(keys("deleted")).isZero();
+  }
+
+  @Test
+  void aDeletedClaimInterruptsItsHandler() {
+    WorkQueue<String> queue = offered("unclaimed", "a");
+    CompletableFuture<Job<String>> first = new CompletableFuture<>();
+    queue.consume(job -> {
+      if (first.complete(job)) {
+        new Semaphore(0).acquire();
+      }
+    });
+    Job<String> job = Stages.get(first);
+    Stages.get(client.delete(Delete.of(Interval.prefix("unclaimed/items/claims/"))));
+    assertThat(Stages.get(job.lost()).reason()).isEqualTo(LeaseState.Reason.GONE);
+    until(() -> queue.attempts().equals(new WorkQueue.Attempts(1, 0, 0, 1)));
+  }
+
+  @Test
+  void stopEndsWithoutAMemberAndCountsAHandlerThatNeverReturns() throws Exception {
+    WorkQueue<String> queue = offered("cut", "a");
+    Semaphore hang = new Semaphore(0);
+    try (InterceptingProxy proxy = new InterceptingProxy(server.clientPort());
+        Client through = open(proxy);
+        Session other = Session.of(through, TTL)) {
+      Worker worker =
+          WorkQueue.of(other, "cut", Codec.TEXT).start(1, _ -> hang.acquireUninterruptibly());
+      until(hang::hasQueuedThreads);
+      proxy.disconnect();
+      Stages.get(worker.stop(MOMENT));
+      assertThat(worker.status().state()).isEqualTo(Recipe.State.STOPPING);
+      proxy.restore();
+      assertThat(queue.takeBlocking().attempt()).isEqualTo(2);
+    } finally {
+      hang.release();
+    }
   }
 
   @Test

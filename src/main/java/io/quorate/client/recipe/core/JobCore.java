@@ -2,6 +2,7 @@ package io.quorate.client.recipe.core;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.ClientException;
+import io.quorate.client.Compare;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
@@ -33,8 +34,11 @@ import org.jspecify.annotations.Nullable;
 public final class JobCore {
   private static final int REASON_CHARS_MAX = 500;
 
-  /** How long a job whose failure cannot be recorded keeps its claim, against a tight loop. */
-  private static final Duration UNRECORDED_DELAY = Duration.ofSeconds(1);
+  /** No member limits requests to less than this. */
+  private static final int PADDED_BYTES_MIN = 32 * 1024;
+
+  /** The most keys in a request that moves a job; none is twice as long as that of the job. */
+  private static final int KEYS_OF_A_MOVE = 12;
 
   public final Claim claim;
   public final String id;
@@ -52,6 +56,10 @@ public final class JobCore {
 
   private final Set<Scope> acks = new LinkedHashSet<>();
   private QueueSettings.@Nullable Outcome outcome;
+  private final List<Runnable> onSettled = new ArrayList<>();
+  private boolean isSettled;
+  private boolean isMoving;
+  private boolean isClosed;
   private boolean hasOwnAck;
   private @Nullable Throwable ackFailure;
   private @Nullable Throwable expiry;
@@ -94,9 +102,9 @@ public final class JobCore {
   }
 
   /** Otherwise it would be delivered forever, before all others. */
-  void buryMalformed(Throwable why, Runnable then) {
-    String reason = why.getCause() == null ? why.toString() : why.getCause().toString();
-    report(burial(keys.malformed(), attempt, reason), then, () -> releaseLater(then));
+  void buryMalformed(String reason, Runnable then) {
+    report(
+        burial(keys.malformed(), attempt, reason), then, () -> park(settings.firstDelay(), then));
   }
 
   void deliver() {
@@ -110,7 +118,49 @@ public final class JobCore {
               ? QueueSettings.Outcome.RELEASED
               : QueueSettings.Outcome.LOST;
       settings.memory().attempts.merge(outcome == null ? unreported : outcome, 1L, Long::sum);
+      settle();
     });
+  }
+
+  /** Runs {@code next} once the claim is gone, or only keeps the job waiting. */
+  public void whenSettled(Runnable next) {
+    if (isSettled) {
+      next.run();
+    } else {
+      onSettled.add(next);
+    }
+  }
+
+  private void settle() {
+    isSettled = true;
+    onSettled.forEach(Runnable::run);
+    onSettled.clear();
+  }
+
+  /** The copy of the line shows that the claim is gone, which may be the work of a report. */
+  void onClaimGone() {
+    afterAcks(() -> {
+      if (scope.isOpen() && !isMoving) {
+        scope.log(Level.WARNING, "has lost the claim of job " + describeId(), null);
+        claim.share().forget(claim.key());
+        scope.fail(loss());
+      }
+    });
+  }
+
+  /** Whether the claim was lost, and not by an acknowledgement that the handler waits for. */
+  boolean isLostUnasked() {
+    return scope.cause() instanceof RecipeException.Lost && !hasOwnAck;
+  }
+
+  /** The handler has closed the job, so its return is no acknowledgement. */
+  public void markClosed() {
+    isClosed = true;
+  }
+
+  /** Whatever follows, this attempt counts. */
+  void countAttempt() {
+    claim.share().releaseAlone(claim.key());
   }
 
   /** The time limit has passed. */
@@ -120,21 +170,21 @@ public final class JobCore {
           new RecipeException.TimedOut(
               "the claim of job " + describeId(), Objects.requireNonNull(settings.claimTimeout()));
       scope.log(Level.WARNING, "takes a job back: " + expiry.getMessage(), null);
-      fail(expiry);
+      fail(expiry.toString());
     }
   }
 
   /** Delays the job or gives it up, unless its attempt has ended. */
-  public void fail(Throwable why) {
+  public void fail(String reason) {
     afterAcks(() -> {
       if (scope.isOpen() && outcome == null) {
         outcome = QueueSettings.Outcome.FAILED;
-        claim.share().releaseAlone(claim.key());
-        List<Op> ops = new ArrayList<>(afterFailure(attempt, why.toString()));
+        countAttempt();
+        List<Op> ops = new ArrayList<>(afterFailure(attempt, reason));
         if (attempt < settings.attemptsMax()) {
           ops.add(Put.of(keys.failed(id), Bytes.EMPTY));
         }
-        report(ops, () -> {}, () -> releaseLater(() -> {}));
+        report(ops, () -> {}, () -> park(settings.delayAfter(attempt), () -> {}));
       }
     });
   }
@@ -161,16 +211,25 @@ public final class JobCore {
         Delete.of(keys.attemptsOf(id)));
   }
 
-  /** Moves the job with {@code ops}, which ends the claim, and so makes a repetition harmless. */
+  /**
+   * Moves the job with {@code ops}, unless an operator has deleted it. That ends the claim, and so
+   * makes a repetition harmless.
+   */
   private void report(List<Op> ops, Runnable onMoved, Runnable onRefused) {
+    isMoving = true;
+    Delete unclaim = Delete.of(claim.key());
     Txn move =
-        Txn.when(claim.guard()).then(ops).then(Delete.of(stored.key()), Delete.of(claim.key()));
+        Txn.when(claim.guard(), Compare.exists(stored.key()))
+            .then(ops)
+            .then(Delete.of(stored.key()), unclaim)
+            .otherwise(Txn.when(claim.guard()).then(unclaim, Delete.of(keys.attemptsOf(id))));
     Scope moving =
         scope.child(why -> {
           if (Trouble.isRequested(why)) {
             scope.fail(why);
           } else {
             scope.log(Level.WARNING, "cannot move job " + describeId(), why);
+            isMoving = false;
             scope.step(onRefused);
           }
         });
@@ -183,9 +242,11 @@ public final class JobCore {
         });
   }
 
-  private void releaseLater(Runnable then) {
+  /** A job that cannot be moved waits under its claim, so that it does not block the others. */
+  private void park(Duration delay, Runnable then) {
+    settle();
     scope.after(
-        UNRECORDED_DELAY,
+        delay,
         () -> {
           scope.end();
           then.run();
@@ -213,19 +274,22 @@ public final class JobCore {
    * acknowledgement would override its comparisons and writes, so only its outcome counts.
    */
   void ackByDefault() {
-    if (!hasOwnAck && outcome == null && scope.isOpen()) {
+    if (!hasOwnAck && !isClosed && outcome == null && scope.isOpen()) {
       Scope call = scope.detached();
       ack(call, null, _ -> call.end());
     }
     afterAcks(() -> {
       Throwable why = ackFailure == null ? scope.cause() : ackFailure;
       if (outcome == null && (scope.isOpen() || !Trouble.isRequested(why))) {
-        Throwable failure =
-            why == null
-                ? new IllegalStateException("the comparisons of its acknowledgement are false")
-                : why;
-        scope.log(Level.WARNING, "has no acknowledgement of job " + describeId(), failure);
-        fail(failure);
+        String reason =
+            why != null
+                ? why.toString()
+                : hasOwnAck
+                    ? "the comparisons of its acknowledgement are false"
+                    : "its handler has closed it";
+        scope.log(
+            Level.WARNING, "has no acknowledgement of job " + describeId() + ": " + reason, null);
+        fail(reason);
       }
     });
   }
@@ -240,6 +304,20 @@ public final class JobCore {
 
   private RuntimeException loss() {
     return Share.gone("the claim of job " + id + " has ended");
+  }
+
+  /**
+   * Adds {@code own} and the job to {@code outer}. The request for a large job is padded, so that a
+   * member refuses a job that could not be moved after a failure.
+   */
+  public static Txn offering(Txn outer, Txn own, Put job) {
+    Txn offer = outer.then(own.then(job));
+    if (job.value().size() < PADDED_BYTES_MIN) {
+      return offer;
+    }
+    int bytes = KEYS_OF_A_MOVE * 2 * job.key().size() + 4 * REASON_CHARS_MAX;
+    return offer.then(
+        Txn.when().otherwise(Range.of(job.key().concat(Bytes.wrap(new byte[bytes])))));
   }
 
   /** The result of {@code txn}, from that of a transaction which had it first, with more in it. */
@@ -315,7 +393,7 @@ public final class JobCore {
       }
       boolean isDone =
           result.results().stream().allMatch(each -> ((RangeResult) each).count() == 0);
-      if (isDone && (isPlain || doubt != null)) {
+      if (isDone && doubt != null) {
         onAcknowledged();
       } else {
         doubt = null;

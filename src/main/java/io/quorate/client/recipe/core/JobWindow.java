@@ -55,6 +55,16 @@ final class JobWindow {
     this.horizon = all.key();
   }
 
+  /** The key that follows {@code key}, or else the first; null if the window has none. */
+  @Nullable Bytes after(@Nullable Bytes key) {
+    return keys.higher(key == null ? Bytes.EMPTY : key);
+  }
+
+  /** Whether it has all keys. */
+  boolean isComplete() {
+    return horizon.equals(all.end());
+  }
+
   void apply(Change change) {
     Bytes key = change.key();
     if (page != null && page.contains(key)) {
@@ -79,7 +89,7 @@ final class JobWindow {
       horizon = keys.removeLast();
       extent.horizon = horizon;
     }
-    if (keys.size() < demand + PAGE / 2 && !horizon.equals(all.end())) {
+    if (keys.size() < demand + PAGE / 2 && !isComplete()) {
       page = Interval.between(horizon, endOfPage());
     }
     return Optional.ofNullable(page);

@@ -143,10 +143,15 @@ abstract class LineCore<P extends LineCore.Place> {
     user.onEnd(_ -> leave(place));
   }
 
-  /** Has no effect after the first call. */
-  void leave(P place) {
+  /** The key of the place no longer matters. */
+  final void forget(P place) {
     seen.remove(place.key, place);
     unseen.remove(place.fence, place);
+  }
+
+  /** The holder of the place has ended. */
+  void leave(P place) {
+    forget(place);
     if (users.remove(place.share.holder()) && users.isEmpty()) {
       if (linger.isZero()) {
         scope.end();

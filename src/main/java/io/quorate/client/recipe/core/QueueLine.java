@@ -9,8 +9,8 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.driver.Scope;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,9 +20,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The line of the consumers of a queue. The n-th place claims the n-th free job, where delayed jobs
- * that are due come first. A claim removes one place and one free job, so it changes no other pair,
- * and all consumers claim in parallel. If programs disagree, the transaction of the claim decides.
+ * The line of the consumers of a queue. The n-th place claims the n-th free job, where a delayed
+ * job that is due stands as if it had been offered at that time. A claim removes one place and one
+ * free job, so it changes no other pair, and all consumers claim in parallel. If programs disagree,
+ * the transaction of the claim decides.
  */
 final class QueueLine extends LineCore<Take> {
   /** A consumer that comes back within this time needs no new list. */
@@ -37,7 +38,11 @@ final class QueueLine extends LineCore<Take> {
   private final Interval delayedKeys;
   private final Interval claimKeys;
   private final Map<Bytes, Take> waiting = new HashMap<>();
-  private final Set<String> claimed = new HashSet<>();
+
+  /** The create revision of each claim, by the id of its job. */
+  private final HashMap<String, Long> claimed = new HashMap<>();
+
+  private final Set<JobCore> held = new LinkedHashSet<>();
   private @Nullable Scope round;
   private @Nullable JobWindow jobs;
   private @Nullable JobWindow delayed;
@@ -67,7 +72,7 @@ final class QueueLine extends LineCore<Take> {
   void onList(Scope round, List<RangeResult> others) {
     this.round = round;
     claimed.clear();
-    others.getFirst().kvs().forEach(kv -> claimed.add(idOfClaim(kv.key())));
+    others.getFirst().kvs().forEach(kv -> claimed.put(idOfClaim(kv.key()), kv.createRevision()));
     jobs = new JobWindow(jobKeys, memory.jobs);
     delayed = new JobWindow(delayedKeys, memory.delayed);
   }
@@ -85,7 +90,7 @@ final class QueueLine extends LineCore<Take> {
     } else if (change.isDelete()) {
       claimed.remove(idOfClaim(change.key()));
     } else {
-      claimed.add(idOfClaim(change.key()));
+      claimed.put(idOfClaim(change.key()), change.kv().createRevision());
     }
   }
 
@@ -100,28 +105,52 @@ final class QueueLine extends LineCore<Take> {
     super.leave(take);
   }
 
+  /** The place has become the claim of {@code job}, which is watched from now on. */
+  void hold(Take take, JobCore job) {
+    waiting.remove(take.key, take);
+    forget(take);
+    held.add(job);
+    job.scope.onEnd(_ -> held.remove(job));
+  }
+
   @Override
   void serve() {
-    fit(Objects.requireNonNull(jobs));
-    fit(Objects.requireNonNull(delayed));
-    if (waiting.isEmpty()) {
-      return;
+    for (JobCore job : List.copyOf(held)) {
+      long fence = job.claim.fence();
+      if (fence <= revision && claimed.getOrDefault(job.id, 0L) != fence && held.remove(job)) {
+        job.onClaimGone();
+      }
     }
+    if (scope.isOpen()) {
+      fit(Objects.requireNonNull(jobs));
+      fit(Objects.requireNonNull(delayed));
+      if (!waiting.isEmpty()) {
+        matchAll(jobs, delayed);
+      }
+    }
+  }
+
+  /** Merges the two windows, as far as both are known. */
+  private void matchAll(JobWindow offered, JobWindow later) {
     Iterator<KeyValue> places = line.iterator();
     long now = scope.unixMicros();
-    for (Bytes job : delayed.keys) {
-      long due = JobKeys.numberOf(delayedKeys, job);
-      if (due > now) {
-        wakeAt(due, now);
-        break;
-      }
-      String rest = JobKeys.restOf(delayedKeys, job);
-      if (!match(places, job, rest.substring(rest.indexOf('/') + 1))) {
-        return;
-      }
-    }
-    for (Bytes job : jobs.keys) {
-      if (!match(places, job, JobKeys.restOf(jobKeys, job))) {
+    Bytes job = offered.after(null);
+    Bytes next = later.after(null);
+    while (places.hasNext()
+        && (job != null || offered.isComplete())
+        && (next != null || later.isComplete())) {
+      long due = next == null ? Long.MAX_VALUE : JobKeys.numberOf(delayedKeys, next);
+      if (next != null && due <= now && (job == null || due < JobKeys.numberOf(jobKeys, job))) {
+        String rest = JobKeys.restOf(delayedKeys, next);
+        match(places, next, rest.substring(rest.indexOf('/') + 1));
+        next = later.after(next);
+      } else if (job != null) {
+        match(places, job, JobKeys.restOf(jobKeys, job));
+        job = offered.after(job);
+      } else {
+        if (next != null) {
+          wakeAt(due, now);
+        }
         return;
       }
     }
@@ -141,15 +170,14 @@ final class QueueLine extends LineCore<Take> {
     }
   }
 
-  /** Gives a free job to the next place; returns false if there is none. */
-  private boolean match(Iterator<KeyValue> places, Bytes job, String id) {
-    if (places.hasNext() && !claimed.contains(id)) {
+  /** Gives the job to the next place, unless it is claimed. */
+  private void match(Iterator<KeyValue> places, Bytes job, String id) {
+    if (!claimed.containsKey(id)) {
       Take take = waiting.get(places.next().key());
       if (take != null) {
         take.offer(job, id, revision);
       }
     }
-    return places.hasNext();
   }
 
   private void wakeAt(long dueMicros, long nowMicros) {

@@ -123,6 +123,9 @@ final class SessionLease {
       // Only a revocation through the handle tells its other users that it was released.
       boolean isLost = scope.cause() != null;
       Scope all = scope.detached();
+      if (scope.cause() != null && Patience.OUTAGE.test(scope.cause())) {
+        all.waitFor(scope.cause());
+      }
       all.retry(
           Patience.OUTAGE,
           attempt -> {

@@ -76,11 +76,13 @@ final class Take extends LineCore.Place {
     }
     int last = reads.results().size() - 1;
     share.forget(key);
-    line.leave(this);
     KeyValue job = reads.range(last).first().orElseThrow(() -> Share.gone("its job was deleted"));
     long fence = reads.range(last - 2).first().orElseThrow().createRevision();
     List<KeyValue> attempts = reads.range(last - 1).kvs();
-    onClaimed.accept(new JobCore(settings, new Claim(share, claim, fence), id, job, attempts));
+    JobCore claimed = new JobCore(settings, new Claim(share, claim, fence), id, job, attempts);
+    line.hold(this, claimed);
+    onClaimed.accept(claimed);
+    line.update();
   }
 
   /** The deletion may be that of its own claim. */

@@ -3,8 +3,8 @@ package io.quorate.client.recipe.core;
 import io.quorate.client.KeyValue;
 import io.quorate.client.driver.Patience;
 import io.quorate.client.driver.Scope;
-import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A call that takes the next job which can be delivered, through all trouble that is not final. */
@@ -38,19 +38,29 @@ public final class Taking<T> {
     job.screen(
         skip,
         () ->
-            round.callBack(
-                "the codec, at job " + job.describeId() + ",",
-                () -> decoder.apply(job.stored),
-                decoded ->
-                    job.scope.step(() -> {
-                      if (decoded.value() == null) {
-                        job.buryMalformed(Objects.requireNonNull(decoded.failure()), skip);
-                      } else {
-                        round.commit();
-                        job.scope.onEnd(round::endAs);
-                        job.deliver();
-                        then.accept(job, decoded.value());
-                      }
-                    })));
+            decode(
+                job,
+                skip,
+                value -> {
+                  round.commit();
+                  job.scope.onEnd(round::endAs);
+                  job.deliver();
+                  then.accept(job, value);
+                }));
+  }
+
+  private void decode(JobCore job, Runnable skip, Consumer<T> then) {
+    job.scope.callBack(
+        "the codec, at job " + job.describeId() + ",",
+        () -> decoder.apply(job.stored),
+        decoded ->
+            job.scope.step(() -> {
+              T value = decoded.value();
+              if (value == null) {
+                job.buryMalformed(decoded.reason(), skip);
+              } else {
+                then.accept(value);
+              }
+            }));
   }
 }

@@ -119,6 +119,11 @@ public final class WorkerCore<T> {
           awaited.onEnd(_ -> done.accept(null));
         }
       });
+      job.scope.onEnd(_ -> {
+        if (job.isLostUnasked()) {
+          thread.end();
+        }
+      });
       Duration timeout = settings.claimTimeout();
       if (timeout != null) {
         thread.after(
@@ -128,12 +133,12 @@ public final class WorkerCore<T> {
               thread.end();
             });
       }
-      String item = "attempt " + job.attempt + " at job " + job.describeId();
+      String item = "the handler of job " + job.describeId() + ", in attempt " + job.attempt + ",";
       thread.spawn(item, handler.apply(job, value), this::onReturn);
-      awaited.onEnd(_ -> job.scope.onFinished(_ -> scope.step(this::next)));
+      awaited.onEnd(_ -> job.whenSettled(() -> scope.step(this::next)));
     }
 
-    private void onReturn(@Nullable Throwable failure) {
+    private void onReturn(@Nullable String failure) {
       abandoned -= isAbandoned ? 1 : 0;
       if (thread.isOpen() && failure == null) {
         job.ackByDefault();
@@ -146,6 +151,8 @@ public final class WorkerCore<T> {
 
     private void abandon() {
       String what = "the handler of job " + job.describeId() + " ignores its interrupt";
+      // It may be the handler that ends the program.
+      job.countAttempt();
       if (scope.isOpen() && abandoned >= ABANDONED_MAX) {
         awaited.waitFor(new IllegalStateException(what + ", as " + abandoned + " others do"));
         Scope worker = scope.child();
