@@ -84,7 +84,7 @@ public final class Operation<T extends @Nullable Object> extends ClientFuture<T>
   }
 
   /** Completes, and ends the scope. Only for steps. */
-  public void succeed(T value) {
+  public void succeed(@Nullable T value) {
     handOver(value);
     scope.end();
   }
@@ -93,7 +93,7 @@ public final class Operation<T extends @Nullable Object> extends ClientFuture<T>
    * Completes with a resource that lasts as long as the scope, which ends if the caller has given
    * up meanwhile. Only for steps.
    */
-  public void handOver(T resource) {
+  public void handOver(@Nullable T resource) {
     if (limit != null) {
       limit.end();
     }

@@ -13,7 +13,6 @@ import io.quorate.client.Watch;
 import io.quorate.client.WatchSignal;
 import io.quorate.client.driver.Operation;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A barrier: one program holds it, and others wait until it is released. It is held while its key
@@ -57,7 +56,7 @@ public final class Barrier {
    * limit and survives failures of members and connections. Cancel the stage to stop waiting.
    */
   public CompletionStage<Void> await() {
-    return Operation.<@Nullable Void>start(
+    return Operation.<Void>start(
         client,
         "barrier " + key,
         call ->

@@ -77,8 +77,7 @@ public final class Job<T> implements AutoCloseable {
    *     delivered again
    */
   public CompletionStage<Void> ack() {
-    return this.<@Nullable Void>start(
-        call -> core.ack(call.scope(), null, _ -> call.succeed(null)));
+    return this.<Void>start(call -> core.ack(call.scope(), null, _ -> call.succeed(null)));
   }
 
   /**

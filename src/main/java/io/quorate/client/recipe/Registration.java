@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A key that exists while this program runs, like Curator's {@code PersistentNode}. It comes back
@@ -78,7 +77,7 @@ public final class Registration extends Recipe implements AutoCloseable {
    *     already
    */
   public CompletionStage<Void> awaitRegistered() {
-    return this.<@Nullable Void>operation(call -> {
+    return this.<Void>operation(call -> {
       BooleanSupplier isDue = core.hasPresentValue();
       core.conditions.await(
           call.scope(),
