@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * DistributedReadWriteLock}.
  *
  * <p>Each acquisition has its own key, and a lease: its own, or that of a {@link Session}. A client
- * follows the keys of a name with one watch. Failed requests are retried as long as that lease is
- * held. No lock is reentrant: two acquisitions by one program count as those of two programs.
+ * watches the keys that concern it. Failed requests are retried as long as that lease is held. No
+ * lock is reentrant: two acquisitions by one program count as those of two programs.
  */
 public class DistributedLock {
   private final Owner owner;

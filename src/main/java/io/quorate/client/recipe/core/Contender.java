@@ -64,6 +64,10 @@ final class Contender extends LineCore.Place {
     }
   }
 
+  Lock lock() {
+    return request.lock();
+  }
+
   /** The key for which it waits, if that is known. */
   Optional<KeyValue> blocker() {
     return fence == 0 ? Optional.empty() : line.blocker(request.lock(), claim());

@@ -21,6 +21,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,11 +33,21 @@ import org.jspecify.annotations.Nullable;
  * are ordered by create revision. All recipes of a client that use a name share one list and one
  * watch of its line, and decide from that copy whose turn it is.
  *
+ * <p>If many clients stand in a long line, each change would reach all of them. So a client with
+ * few places dozes: it drops its copy, watches only some keys, and lists the line again when one of
+ * them is deleted.
+ *
  * @param <P> the places of this client
  */
 abstract class LineCore<P extends LineCore.Place> {
   /** The most keys in a line. */
   static final int PLACES_MAX = 100_000;
+
+  /** No client dozes in a shorter line. */
+  private static final int LONG_LINE = 6;
+
+  /** A client with more places follows the whole line, which costs less than their lists. */
+  private static final int DOZING_PLACES_MAX = 4;
 
   /** A place of this client. */
   abstract static class Place {
@@ -77,6 +89,12 @@ abstract class LineCore<P extends LineCore.Place> {
   private @Nullable TxnResult firstList;
   private @Nullable Scope idle;
 
+  /** From one list to the next. */
+  private @Nullable Scope round;
+
+  private @Nullable Scope wholeWatch;
+  private boolean isDozing;
+
   /** Watches {@code watched}, which contains {@code places}, until {@code linger} after its use. */
   LineCore(Scope scope, Interval watched, Interval places, Duration linger) {
     this.scope = scope;
@@ -96,6 +114,12 @@ abstract class LineCore<P extends LineCore.Place> {
 
   /** The copy now contains {@code place}. */
   abstract void onSeen(P place);
+
+  /**
+   * A key that must be deleted before {@code place} needs the copy again, or else its own key.
+   * Empty if it needs the copy now.
+   */
+  abstract Optional<Bytes> sentinelOf(P place);
 
   /** The copy is complete for another revision. */
   abstract void serve();
@@ -167,26 +191,32 @@ abstract class LineCore<P extends LineCore.Place> {
   }
 
   private void follow() {
-    if (isFollowing) {
+    if (isDozing) {
+      Objects.requireNonNull(round).end();
+    } else if (isFollowing) {
       update();
       return;
     }
     isFollowing = true;
     scope.retry(
         Patience.UNLESS_FINAL,
-        round -> {
-          round.onEnd(_ -> revision = 0);
+        next -> {
+          round = next;
+          next.onEnd(_ -> {
+            revision = 0;
+            isDozing = false;
+          });
           TxnResult list = firstList;
           firstList = null;
           if (list == null) {
-            round.txn(Txn.when().then(reads()), result -> begin(round, result));
+            next.txn(Txn.when().then(reads()), result -> begin(next, result));
           } else {
-            begin(round, list);
+            begin(next, list);
           }
         });
   }
 
-  private void begin(Scope round, TxnResult list) {
+  private void begin(Scope next, TxnResult list) {
     List<RangeResult> ranges =
         list.results().stream()
             .filter(RangeResult.class::isInstance)
@@ -195,14 +225,15 @@ abstract class LineCore<P extends LineCore.Place> {
     revision = list.revision();
     line.clear();
     ranges.getFirst().kvs().forEach(line::put);
-    onList(round, ranges.subList(1, ranges.size()));
+    wholeWatch = next.child();
+    onList(next, ranges.subList(1, ranges.size()));
     for (P place : List.copyOf(seen.values())) {
       if (!line.has(place.claim())) {
         lose(place);
       }
     }
     update();
-    round.watch(Watch.of(watched).at(list.revision() + 1), this::accept);
+    wholeWatch.watch(Watch.of(watched).at(list.revision() + 1), this::accept);
   }
 
   private void accept(WatchSignal signal) {
@@ -242,6 +273,40 @@ abstract class LineCore<P extends LineCore.Place> {
     }
     if (revision > 0) {
       serve();
+    }
+    if (revision > 0
+        && line.size() > LONG_LINE
+        && users.size() <= DOZING_PLACES_MAX
+        && users.size() == seen.size()) {
+      dozeIfPossible();
+    }
+  }
+
+  private void dozeIfPossible() {
+    Set<Bytes> keys = new LinkedHashSet<>(seen.keySet());
+    for (P place : seen.values()) {
+      Optional<Bytes> sentinel = sentinelOf(place);
+      if (sentinel.isEmpty()) {
+        return;
+      }
+      keys.add(sentinel.get());
+    }
+    if (keys.isEmpty()) {
+      return;
+    }
+    Objects.requireNonNull(wholeWatch).end();
+    for (Bytes key : keys) {
+      Watch deletion = Watch.of(key).at(revision + 1).without(Watch.Filter.PUTS);
+      Objects.requireNonNull(round).watch(deletion, signal -> onDozingSignal(key, signal));
+    }
+    revision = 0;
+    isDozing = true;
+  }
+
+  private void onDozingSignal(Bytes key, WatchSignal signal) {
+    if (!signal.changes().isEmpty()) {
+      Optional.ofNullable(seen.get(key)).ifPresent(this::lose);
+      scope.step(this::follow);
     }
   }
 }

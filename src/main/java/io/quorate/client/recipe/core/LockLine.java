@@ -9,6 +9,7 @@ import io.quorate.client.RangeResult;
 import io.quorate.client.driver.Scope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -79,10 +80,27 @@ final class LockLine extends LineCore<Contender> {
     }
   }
 
+  /** The last rival but one, so that the next holder already follows the line at the handover. */
+  @Override
+  Optional<Bytes> sentinelOf(Contender contender) {
+    Lock.Kind kind = contender.lock().kind();
+    if (!waiting.containsKey(contender.fence)) {
+      return Optional.of(contender.key);
+    } else if (kind == Lock.Kind.SEMAPHORE) {
+      return Optional.empty();
+    }
+    Iterator<KeyValue> rivals = rivalsBefore(kind, contender.claim()).descendingIterator();
+    rivals.next();
+    return rivals.hasNext() ? Optional.of(rivals.next().key()) : Optional.empty();
+  }
+
+  private NavigableSet<KeyValue> rivalsBefore(Lock.Kind kind, Claim place) {
+    return (kind == Lock.Kind.READER ? writers : line).before(place);
+  }
+
   /** A key that keeps {@code place} waiting; one without a lease explains that best. */
   Optional<KeyValue> blocker(Lock lock, Claim place) {
-    NavigableSet<KeyValue> before =
-        (lock.kind() == Lock.Kind.READER ? writers : line).before(place);
+    NavigableSet<KeyValue> before = rivalsBefore(lock.kind(), place);
     boolean isAdmitted =
         before.isEmpty() || (lock.kind() == Lock.Kind.SEMAPHORE && hasPermit(lock, before));
     return isAdmitted

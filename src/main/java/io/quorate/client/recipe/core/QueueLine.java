@@ -94,6 +94,12 @@ final class QueueLine extends LineCore<Take> {
     }
   }
 
+  /** Any change of the jobs may concern any place. */
+  @Override
+  Optional<Bytes> sentinelOf(Take take) {
+    return Optional.empty();
+  }
+
   @Override
   void onSeen(Take take) {
     waiting.put(take.key, take);
