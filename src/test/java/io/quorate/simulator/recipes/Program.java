@@ -29,11 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class Program {
   /** What the injected faults let members refuse. */
   private static final Set<EtcdError> REFUSALS =
-      Set.of(
-          EtcdError.NO_SPACE,
-          EtcdError.LEASE_NOT_FOUND,
-          EtcdError.INVALID_AUTH_TOKEN,
-          EtcdError.USER_EMPTY);
+      Set.of(EtcdError.NO_SPACE, EtcdError.LEASE_NOT_FOUND);
 
   /** The same for a program and its successors. */
   final int slot;

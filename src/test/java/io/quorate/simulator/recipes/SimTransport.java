@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The link of one program to the members. It delays all messages, loses some, and can be cut. */
 final class SimTransport implements Transport {
+  static final int CALL_MILLIS_MAX = 4_000;
   private static final int PROBE_MILLIS_MAX = 1_500;
 
   final Scene scene;
@@ -59,7 +60,7 @@ final class SimTransport implements Transport {
     this.process = process;
     this.lossPerMille = scene.oneOf(10, 50, 200);
     this.latencyMillis = scene.oneOf(1, 1, 10, 60);
-    this.callMillis = scene.oneOf(1_500, 4_000);
+    this.callMillis = scene.oneOf(1_500, CALL_MILLIS_MAX);
     var credentials = new ChannelSettings.Credentials("app", "", Optional.of(passwords));
     this.tokens = new AuthTokens(Optional.of(credentials), this, () -> {});
     states.update(ConnectionState.Status.READY, "simulated");

@@ -39,6 +39,7 @@ final class Troubles {
   private final Runnable failover;
   private final int intervalMillis;
   private long fullUntil;
+  private long nextPasswordNanos;
 
   Troubles(Scene scene, Programs programs, Runnable failover) {
     this.scene = scene;
@@ -75,16 +76,22 @@ final class Troubles {
         fullUntil = scene.time.now() + nanos;
         node.propose(StateMachineCommand.ChangeAlarm.of(true, FULL), (_, _) -> {});
       }
-      case LATE_PASSWORD -> {
-        scene.services.changePassword();
-        for (Program each : programs.running()) {
-          scene.time.after(scene.random.chance(500) ? nanos : 0, each::learnPassword);
-        }
-      }
+      case LATE_PASSWORD -> changePassword(nanos);
       case DELETED_KEY, REVOKED_LEASE -> tamper(fault, node);
       default -> {
         scene.world.stats().count(fault);
         disturb(fault, program, nanos);
+      }
+    }
+  }
+
+  /** At most once during any call, since the client gives up when a third token is rejected. */
+  private void changePassword(long lagNanos) {
+    if (scene.time.now() >= nextPasswordNanos) {
+      nextPasswordNanos = scene.time.now() + SimTransport.CALL_MILLIS_MAX * VirtualTime.MILLIS;
+      scene.services.changePassword();
+      for (Program each : programs.running()) {
+        scene.time.after(scene.random.chance(500) ? lagNanos : 0, each::learnPassword);
       }
     }
   }
