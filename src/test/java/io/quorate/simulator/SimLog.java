@@ -7,10 +7,12 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.spi.FilterReply;
+import io.quorate.client.driver.UserCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.logging.LogRecord;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
@@ -67,12 +69,17 @@ public final class SimLog extends TurboFilter {
     logs.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(printer);
     logs.addTurboFilter(this);
     client.setFilter(line -> {
-      print(() -> line.getMessage() + " " + Objects.toString(line.getThrown(), ""));
+      print(() -> describe(line));
       if (line.getLevel().equals(java.util.logging.Level.SEVERE)) {
-        clientErrors.add(line.getMessage() + " " + line.getThrown());
+        clientErrors.add(describe(line));
       }
       return false;
     });
+  }
+
+  private static String describe(LogRecord line) {
+    Throwable thrown = line.getThrown();
+    return line.getMessage() + (thrown == null ? "" : " " + UserCode.describe(thrown));
   }
 
   @Override

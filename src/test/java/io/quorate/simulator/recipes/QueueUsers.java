@@ -41,6 +41,16 @@ final class QueueUsers implements Users {
             return text;
           });
 
+  /** An exception whose methods throw, too. */
+  private static final class Unprintable extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public String getMessage() {
+      throw new Scene.Injected();
+    }
+  }
+
   private final Scene scene;
   private final int attemptsMax;
   private final boolean limitsClaims;
@@ -152,7 +162,9 @@ final class QueueUsers implements Users {
       program.process.sleep(scene.upTo(hangs ? HANG_MILLIS_MAX : 400));
       scene.mayThrow(100);
       if (job.value().startsWith(POISON)) {
-        throw new Scene.Injected();
+        throw new Unprintable();
+      } else if (scene.tries(SimFault.CANCELLED_HANDLER, 30)) {
+        job.close();
       } else if (scene.tries(SimFault.CANCELLED_HANDLER, 30)) {
         throw new InterruptedException("by other code of the program");
       } else if (job.value().startsWith(WITH_RECEIPT)) {
