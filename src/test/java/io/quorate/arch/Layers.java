@@ -668,7 +668,8 @@ final class Layers {
 
   private ArchRule recipesActThroughTheirScope() {
     String impure =
-        "java\\.util\\.concurrent\\.(?!TimeUnit|CompletionStage).*|java\\.lang\\.(Thread|System\\$Logger)"
+        "java\\.util\\.concurrent\\.(?!TimeUnit|CompletionStage).*"
+            + "|java\\.lang\\.(Thread|System\\$Logger)"
             + "|.*\\.client\\.(wire\\..*|flow\\..*|driver\\.(Driver|Operation))";
     return classes()
         .that()

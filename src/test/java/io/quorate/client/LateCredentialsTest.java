@@ -60,6 +60,16 @@ class LateCredentialsTest {
   }
 
   @Test
+  void tokensOfASuppliedPasswordThatAreAllRejectedAreAnOutage() {
+    member.on(RpcMethods.PUT, call -> call.fail(EtcdError.INVALID_AUTH_TOKEN));
+    try (Client client = builder.user("root", () -> "secret").open()) {
+      assertThat(Stages.failure(client.put("k", "v")))
+          .isExactlyInstanceOf(ClientException.Unavailable.class)
+          .hasMessageEndingWith(REJECTED);
+    }
+  }
+
+  @Test
   void tokenThatIsRenewedInTimeIsNotLogged() {
     try (Client client = builder.token(() -> token).open()) {
       Stages.get(client.put("k", "v"));

@@ -53,11 +53,11 @@ public final class AuthTokens {
   }
 
   /**
-   * Whether the user supplies the tokens. Their rejection is then never final, since the supplier
-   * or the cluster may lag behind a rotation.
+   * Whether a supplier has the password or the tokens. A rejected token is then never final, since
+   * the supplier or the cluster may lag behind a rotation.
    */
   public boolean areSupplied() {
-    return credentials.filter(who -> who.source().isPresent() && who.user().isEmpty()).isPresent();
+    return credentials.filter(who -> who.source().isPresent()).isPresent();
   }
 
   /** The failure of a call whose supplied tokens were all rejected with {@code text}. */

@@ -201,7 +201,9 @@ class WorkerIT extends RecipeFixture {
     List<String> seen = new CopyOnWriteArrayList<>();
     queue.consume(job -> {
       seen.add(job.value());
-      Thread.sleep(MOMENT.multipliedBy(10));
+      // So that the retry of the other job is due.
+      Instant due = Instant.now().plus(MOMENT);
+      until(() -> Instant.now().isAfter(due));
       assertThat(job.value()).isEqualTo("good");
     });
     until(() -> seen.size() >= 3);
@@ -250,7 +252,7 @@ class WorkerIT extends RecipeFixture {
 
     @Override
     public String getMessage() {
-      throw new UnsupportedOperationException();
+      throw new IllegalStateException();
     }
   }
 

@@ -11,7 +11,9 @@ import io.quorate.simulator.SimFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +58,10 @@ final class QueueUsers implements Users {
   private final boolean limitsClaims;
   private final List<String> offered = new ArrayList<>();
   private final Set<String> done = new HashSet<>();
+
+  /** The jobs that an operator may have deleted, by id, and the revision if that is known. */
+  private final Map<String, Long> deleted = new LinkedHashMap<>();
+
   private int offers;
 
   QueueUsers(Scene scene) {
@@ -81,6 +87,7 @@ final class QueueUsers implements Users {
       case 1 -> consumeBriefly(program, queue);
       case 2 -> program.onSuccess(TAKE, briefly(program, queue.take()), job -> use(program, job));
       case 3 -> deadLetters().findFirst().ifPresent(letter -> requeue(program, queue, letter));
+      case 4 -> deleteAJob(program);
       default -> offer(program, queue);
     }
   }
@@ -140,7 +147,34 @@ final class QueueUsers implements Users {
     program.expect("requeue", queue.requeue(key.substring(key.lastIndexOf('/') + 1)));
   }
 
+  /** The oldest job, which is often claimed. */
+  private void deleteAJob(Program program) {
+    List<KeyValue> jobs = scene.model.pairs(NAME + "/items/jobs/");
+    if (!jobs.isEmpty() && scene.tries(SimFault.DELETED_KEY, 1_000)) {
+      String key = jobs.getFirst().getKey().toStringUtf8();
+      String id = key.substring(key.lastIndexOf('/') + 1);
+      done.add(jobs.getFirst().getValue().toStringUtf8());
+      deleted.putIfAbsent(id, Long.MAX_VALUE);
+      program.onSuccess(
+          "deleting a job",
+          program.client.delete(key),
+          result -> {
+            if (result.deleted() > 0) {
+              deleted.put(id, result.revision());
+            }
+          });
+    }
+  }
+
+  private void checkDelivery(Job<String> job) {
+    scene.check(
+        job.fence() < deleted.getOrDefault(job.id(), Long.MAX_VALUE),
+        "job %s returns after its deletion",
+        job.value());
+  }
+
   private void use(Program program, Job<String> job) {
+    checkDelivery(job);
     if (scene.random.chance(300) || job.value().startsWith(POISON)) {
       program.expect(
           "giving a job back",
@@ -154,6 +188,7 @@ final class QueueUsers implements Users {
   }
 
   private void handle(Program program, Job<String> job) throws ExecutionException {
+    checkDelivery(job);
     try {
       boolean hangs = scene.strikes(SimFault.HUNG_CODE, 50);
       if (hangs && scene.random.chance(500)) {
@@ -203,6 +238,7 @@ final class QueueUsers implements Users {
         scene.model.pairs(NAME).stream().map(kv -> kv.getKey().toStringUtf8()).toList();
     keys.stream()
         .filter(key -> !key.matches(NAME + "/(dead|malformed|reasons|takers)/.*"))
+        .filter(key -> deleted.keySet().stream().noneMatch(id -> key.contains("/attempts/" + id)))
         .forEach(key -> missing.add("key " + key + " remains"));
     if (scene.model.pairs(NAME + "/reasons/").size() != deadLetters().count()) {
       missing.add("not each dead letter has one reason");

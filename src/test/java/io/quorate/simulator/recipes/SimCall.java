@@ -5,6 +5,7 @@ import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.chaos.grammar.CallResult;
 import io.quorate.client.ClientException;
+import io.quorate.client.wire.AuthTokens;
 import io.quorate.client.wire.ClientFuture;
 import io.quorate.client.wire.RetryDecision;
 import io.quorate.client.wire.RpcMethod;
@@ -143,6 +144,8 @@ final class SimCall<A extends MessageLite, R> extends ClientFuture<R> {
     } else if (action == RetryDecision.Action.AUTHENTICATE
         && tokenRenewals++ < TOKEN_RENEWALS_MAX) {
       logIn(token);
+    } else if (action == RetryDecision.Action.AUTHENTICATE && link.tokens.areSupplied()) {
+      completeExceptionally(AuthTokens.lateToken(text));
     } else {
       completeExceptionally(
           text.equals(EtcdError.COMPACTED.text())

@@ -39,7 +39,6 @@ final class Troubles {
   private final Runnable failover;
   private final int intervalMillis;
   private long fullUntil;
-  private long nextPasswordNanos;
 
   Troubles(Scene scene, Programs programs, Runnable failover) {
     this.scene = scene;
@@ -85,14 +84,10 @@ final class Troubles {
     }
   }
 
-  /** At most once during any call, since the client gives up when a third token is rejected. */
   private void changePassword(long lagNanos) {
-    if (scene.time.now() >= nextPasswordNanos) {
-      nextPasswordNanos = scene.time.now() + SimTransport.CALL_MILLIS_MAX * VirtualTime.MILLIS;
-      scene.services.changePassword();
-      for (Program each : programs.running()) {
-        scene.time.after(scene.random.chance(500) ? lagNanos : 0, each::learnPassword);
-      }
+    scene.services.changePassword();
+    for (Program each : programs.running()) {
+      scene.time.after(scene.random.chance(500) ? lagNanos : 0, each::learnPassword);
     }
   }
 
