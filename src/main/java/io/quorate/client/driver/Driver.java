@@ -4,9 +4,6 @@ import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.wire.transport.Scheduler;
 import io.quorate.client.wire.transport.Transport;
-import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * nothing that blocks can stop another thread's step. Thread-safe.
  */
 public final class Driver implements Transport.Listener {
-  /** The effects that this thread has yet to run, unless it is in the code of the application. */
-  private static final ThreadLocal<@Nullable Deque<Runnable>> RUNNING = new ThreadLocal<>();
+  /** The effects that this thread is running. */
+  private static final ThreadLocal<@Nullable Effects> RUNNING = new ThreadLocal<>();
 
   private static volatile @Nullable Function<Client, Driver> locator;
 
@@ -36,7 +33,7 @@ public final class Driver implements Transport.Listener {
   final Map<Object, Object> shared = new HashMap<>();
   final Map<Tally, Integer> tallies = new EnumMap<>(Tally.class);
   final Waits waits = new Waits();
-  private Deque<Runnable> effects = new ArrayDeque<>();
+  private Effects effects = new Effects();
 
   /** What is counted for the meters of a client. */
   public enum Tally {
@@ -87,21 +84,27 @@ public final class Driver implements Transport.Listener {
 
   /** As {@link #run}, for a step with a result. */
   public <T> T get(Supplier<T> step) {
-    Deque<Runnable> recorded = new ArrayDeque<>();
+    Effects outer = RUNNING.get();
+    Effects recorded = outer == null ? new Effects() : outer.takeWork();
     try {
       synchronized (this) {
         effects = recorded;
         return step.get();
       }
     } finally {
-      drain(recorded);
+      RUNNING.set(recorded);
+      try {
+        recorded.run();
+      } finally {
+        RUNNING.set(outer);
+      }
     }
   }
 
   /** As {@link #run}, for the result of an effect. One that comes at once does not recurse. */
   void event(Runnable step) {
-    Deque<Runnable> running = RUNNING.get();
-    if (running == null) {
+    Effects running = RUNNING.get();
+    if (running == null || running.isTelling()) {
       run(step);
       return;
     }
@@ -111,43 +114,18 @@ public final class Driver implements Transport.Listener {
     }
   }
 
-  private static void drain(Deque<Runnable> recorded) {
-    if (!recorded.isEmpty()) {
-      with(
-          recorded,
-          () -> {
-            for (Runnable next = recorded.poll(); next != null; next = recorded.poll()) {
-              next.run();
-            }
-          });
-    }
-  }
-
-  private static void with(@Nullable Deque<Runnable> running, Runnable work) {
-    Deque<Runnable> outer = RUNNING.get();
-    RUNNING.set(running);
-    try {
-      work.run();
-    } finally {
-      RUNNING.set(outer);
-    }
-  }
-
   /** Records an effect of the present step. */
   void emit(Runnable effect) {
-    effects.add(effect);
+    effects.addWork(effect);
   }
 
   /** Records an effect that reaches the application, which may wait for further steps. */
   void tell(Runnable effect) {
-    emit(() -> {
-      try {
-        with(null, effect);
-      } catch (RuntimeException | Error e) {
-        // The other effects of the step must still run.
-        System.getLogger("io.quorate.client").log(Level.ERROR, "a recipe cannot report", e);
-      }
-    });
+    effects.addReport(effect);
+  }
+
+  boolean isClosed() {
+    return transport.isClosed();
   }
 
   /** How many there are at present. */

@@ -38,6 +38,11 @@ public final class Scope extends Lifetime {
   private final @Nullable Scope parent;
   private @Nullable Throwable lastTrouble;
 
+  /** For whom a scope without a parent works; null if it is shared, or is a recipe itself. */
+  private @Nullable Scope origin;
+
+  private boolean isShared;
+
   /** Of which this scope is an attempt. */
   @Nullable Retry retry;
 
@@ -94,14 +99,17 @@ public final class Scope extends Lifetime {
 
   /** A scope that outlasts this one, for work that must not be cancelled with it. */
   public Scope detached() {
-    return driver.open(client, name);
+    Scope root = driver.open(client, name);
+    root.origin = this;
+    return root;
   }
 
   /** What all recipes of the client share under {@code id}, until the scope that it gets ends. */
   public <T> T shared(Class<T> type, String id, Function<Scope, T> create) {
     SharedKey key = new SharedKey(client, type, id);
     if (!driver.shared.containsKey(key)) {
-      Scope own = detached();
+      Scope own = driver.open(client, name);
+      own.isShared = true;
       own.onEnd(_ -> driver.shared.remove(key));
       driver.shared.put(key, create.apply(own));
     }
@@ -163,6 +171,17 @@ public final class Scope extends Lifetime {
   /** Why the recipe waits, if it does. */
   public Optional<Throwable> waiting() {
     return driver.waits.causeOf(this);
+  }
+
+  /** Whether this scope works for {@code recipe}, or for all recipes of its name. */
+  boolean worksFor(Scope recipe) {
+    Scope next = parent == null ? origin : parent;
+    return equals(recipe) || isShared || (next != null && next.worksFor(recipe));
+  }
+
+  /** Whether the client is closed, so that no call is sent. */
+  public boolean isClientClosed() {
+    return driver.isClosed();
   }
 
   /** The last failure that this scope or a child has waited out. */

@@ -39,17 +39,14 @@ public final class UserCode {
     var _ = call(recipe, item, Executors.callable(listener));
   }
 
-  /** As {@link #call}, for a function whose stage then fails instead. */
+  /** Calls a function whose failure its caller gets, so that nothing is logged. */
   public static <T extends @Nullable Object> CompletionStage<T> begin(
-      String recipe, Supplier<? extends CompletionStage<T>> function) {
-    Outcome<CompletionStage<T>> outcome =
-        call(
-            recipe,
-            () -> "the function",
-            () -> Objects.requireNonNull(function.get(), "the function returned no stage"));
-    return outcome.value() != null
-        ? outcome.value()
-        : CompletableFuture.failedFuture(Objects.requireNonNull(outcome.failure()));
+      Supplier<? extends CompletionStage<T>> function) {
+    try {
+      return Objects.requireNonNull(function.get(), "the function returned no stage");
+    } catch (Throwable thrown) {
+      return CompletableFuture.failedFuture(thrown);
+    }
   }
 
   /**

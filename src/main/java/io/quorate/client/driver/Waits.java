@@ -4,6 +4,7 @@ import io.quorate.client.Client;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ final class Waits {
 
     final long sinceNanos;
     Throwable cause;
-    int steps;
+    final Map<Scope, Throwable> steps = new LinkedHashMap<>();
     @Nullable Trouble logged;
 
     Wait(Scope scope, Throwable cause) {
@@ -60,22 +61,26 @@ final class Waits {
     wait.cause = cause;
     if (wait.logged != null || Trouble.of(cause) == Trouble.FULL) {
       wait.log();
-    } else if (wait.steps == 0) {
+    } else if (wait.steps.isEmpty()) {
       wait.scope.after(UNLOGGED_MAX, wait::log);
     }
-    wait.steps++;
+    wait.steps.put(step, cause);
     step.onEnd(_ -> {
-      if (--wait.steps == 0) {
+      wait.steps.remove(step);
+      if (wait.steps.isEmpty()) {
         waits.remove(subject);
         wait.end();
       }
     });
   }
 
-  /** Why any step with the name of {@code scope} waits. */
+  /** Why a step of the recipe {@code scope} waits. */
   Optional<Throwable> causeOf(Scope scope) {
-    return Optional.ofNullable(waits.get(new Subject(scope.client(), scope.name())))
-        .map(wait -> wait.cause);
+    return Optional.ofNullable(waits.get(new Subject(scope.client(), scope.name()))).stream()
+        .flatMap(wait -> wait.steps.entrySet().stream())
+        .filter(step -> step.getKey().worksFor(scope))
+        .map(Map.Entry::getValue)
+        .findFirst();
   }
 
   int size() {

@@ -113,7 +113,7 @@ public class DistributedLock {
     return whileHeld(acquire(within), work);
   }
 
-  private <T> CompletionStage<T> whileHeld(
+  private static <T> CompletionStage<T> whileHeld(
       CompletionStage<Held> acquisition,
       Function<? super Held, ? extends CompletionStage<T>> work) {
     ClientFuture<T> result = new ClientFuture<>();
@@ -124,7 +124,7 @@ public class DistributedLock {
       } else if (result.isDone()) {
         held.release();
       } else {
-        UserCode.<T>begin(lock.describe(), () -> work.apply(held))
+        UserCode.<T>begin(() -> work.apply(held))
             .whenComplete((value, why) -> finish(held, value, why, result));
       }
     });

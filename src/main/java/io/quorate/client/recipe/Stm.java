@@ -142,7 +142,7 @@ public final class Stm {
       if (result.isDone()) {
         return;
       }
-      CompletionStage<T> computed = UserCode.begin("a transaction", () -> body.apply(view));
+      CompletionStage<T> computed = UserCode.begin(() -> body.apply(view));
       computed.whenComplete((value, failure) -> {
         view.seal();
         if (failure == null) {

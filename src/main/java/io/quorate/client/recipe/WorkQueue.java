@@ -75,7 +75,7 @@ public final class WorkQueue<T> {
    * @param acknowledged the job is done
    * @param failed the handler has failed or run out of time, or {@link Job#fail} was called
    * @param released the job was released or closed, or its worker or session was
-   * @param lost the claim was lost
+   * @param lost the claim was lost, or the handler has ignored the end of its worker
    */
   public record Attempts(long acknowledged, long failed, long released, long lost) {}
 

@@ -43,7 +43,8 @@ public final class Worker extends Recipe {
 
   /**
    * Takes no more jobs, and lets the running ones finish. After {@code within}, it interrupts the
-   * remaining handlers, waits a second for them, and releases their jobs.
+   * remaining handlers, waits a second for them, and releases their jobs. A handler that has not
+   * returned by then uses up its attempt.
    *
    * @return completes when all its jobs are acknowledged, failed or released, but at most five
    *     seconds after {@code within}. Never fails: a claim that no member could be told of expires

@@ -145,6 +145,7 @@ class ClaimLoopIT extends RecipeFixture {
         taken = read("twice").orElseThrow();
         assertThat(taken.valueText()).isEqualTo("newer");
         until(() -> older.status().state() == Recipe.State.WAITING);
+        assertThat(newer.status().state()).isEqualTo(Recipe.State.ACTIVE);
         compact();
         assertThat(older.isRegistered()).isFalse();
         assertThat(read("twice")).hasValue(taken);

@@ -3,6 +3,7 @@ package io.quorate.client.recipe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.Client;
+import io.quorate.client.ClientException;
 import io.quorate.testkit.InterceptingProxy;
 import io.quorate.testkit.Stages;
 import java.util.List;
@@ -40,6 +41,16 @@ class CounterIT extends RecipeFixture {
       assertThat(Stages.get(added)).isEqualTo(10);
       assertThat(Stages.get(other.get())).isEqualTo(11);
     }
+  }
+
+  @Test
+  void anIncrementAfterTheCloseOfItsClientIsNotAmbiguous() {
+    Counter counter;
+    try (Client own = open()) {
+      counter = Counter.of(own, "closed");
+      Stages.get(counter.increment());
+    }
+    assertThat(Stages.failure(counter.increment())).isInstanceOf(ClientException.Closed.class);
   }
 
   @Test

@@ -77,6 +77,17 @@ class SessionIT extends RecipeFixture {
   }
 
   @Test
+  void aContinuationOfALossMayWaitForTheRelease() {
+    try (Session session = Session.of(client, TTL)) {
+      Mutex mutex = Mutex.of(session, "continued");
+      Mutex.Held held = mutex.acquireBlocking();
+      CompletionStage<Mutex.Held> next = held.lost().thenApply(_ -> mutex.acquireBlocking(WITHIN));
+      held.close();
+      assertThat(Stages.get(next).fence()).isGreaterThan(held.fence());
+    }
+  }
+
+  @Test
   void timeoutNamesAForeignKey() {
     Stages.get(client.put("foreign/config", "v"));
     await()

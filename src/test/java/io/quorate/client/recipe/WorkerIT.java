@@ -269,7 +269,9 @@ class WorkerIT extends RecipeFixture {
     WorkQueue<String> queue = offered("unclaimed", "a");
     CompletableFuture<Job<String>> first = new CompletableFuture<>();
     queue.consume(job -> {
-      if (first.complete(job)) {
+      if (job.attempt() == 1) {
+        Stages.get(job.ack(Txn.when(Compare.exists("nothing"))));
+        first.complete(job);
         new Semaphore(0).acquire();
       }
     });

@@ -158,10 +158,11 @@ public final class CounterCore {
         txn = txn.otherwise(Put.of(waiting, Bytes.ofLong(2 * roundTripMillis + 1)));
       }
       long begin = scope.nanoTime();
+      boolean isSent = !scope.isClientClosed();
       attempt.onEnd(why -> {
         if (why instanceof ClientException.Ambiguous) {
           doubt = why;
-        } else if (why instanceof ClientException.Closed && doubt == null) {
+        } else if (why instanceof ClientException.Closed && isSent && doubt == null) {
           doubt = new ClientException.Ambiguous("the client was closed during the write");
         }
       });

@@ -58,6 +58,7 @@ public final class JobCore {
   private QueueSettings.@Nullable Outcome outcome;
   private final List<Runnable> onSettled = new ArrayList<>();
   private boolean isSettled;
+  private boolean isCounted;
   private boolean isMoving;
   private boolean isClosed;
   private boolean hasOwnAck;
@@ -114,7 +115,7 @@ public final class JobCore {
     }
     scope.onFinished(_ -> {
       QueueSettings.Outcome unreported =
-          Trouble.isRequested(scope.cause())
+          Trouble.isRequested(scope.cause()) && !isCounted
               ? QueueSettings.Outcome.RELEASED
               : QueueSettings.Outcome.LOST;
       settings.memory().attempts.merge(outcome == null ? unreported : outcome, 1L, Long::sum);
@@ -150,7 +151,7 @@ public final class JobCore {
 
   /** Whether the claim was lost, and not by an acknowledgement that the handler waits for. */
   boolean isLostUnasked() {
-    return scope.cause() instanceof RecipeException.Lost && !hasOwnAck;
+    return scope.cause() instanceof RecipeException.Lost && acks.isEmpty();
   }
 
   /** The handler has closed the job, so its return is no acknowledgement. */
@@ -160,6 +161,7 @@ public final class JobCore {
 
   /** Whatever follows, this attempt counts. */
   void countAttempt() {
+    isCounted = true;
     claim.share().releaseAlone(claim.key());
   }
 
