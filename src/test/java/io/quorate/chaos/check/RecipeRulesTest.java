@@ -274,7 +274,9 @@ class RecipeRulesTest {
         .containsOnly(CheckVerdict.BROKEN);
   }
 
-  /** Offers a and b in turn. Each further event is a claim's key, with a minus for its removal. */
+  /**
+   * Offers a and b in turn. Each further event is a claim or a place, with a minus for its removal.
+   */
   private static List<String> queue(int versionOfDone, String... claims) {
     List<Fact> facts =
         new ArrayList<>(
@@ -286,7 +288,8 @@ class RecipeRulesTest {
         Stream.concat(
                 Stream.of("jobs/a", "jobs/b"), Stream.of(claims).map(claim -> "claims/" + claim))
             .toList()) {
-      String key = "queue/0/items/" + each.replace("-", "");
+      String key =
+          ("queue/0/items/" + each.replace("-", "")).replace("items/claims/place", "takers");
       revision++;
       facts.add(
           Facts.message(
@@ -315,6 +318,11 @@ class RecipeRulesTest {
   void jobsAreClaimedInOrderByOneAtATimeAndAcknowledgedOnce() {
     assertThat(queue(1, "a/1", "b/1", "-a/1", "a/2")).isEmpty();
     assertThat(queue(1, "b/1", "a/1")).containsExactly("job b has overtaken a");
+    assertThat(queue(1, "place/1", "place/2", "b/2", "a/1")).isEmpty();
+    assertThat(queue(1, "place/1", "place/2", "b/1", "a/2"))
+        .containsExactly("job b has overtaken a");
+    assertThat(queue(1, "place/1", "-place/1", "place/2", "b/2", "a/3"))
+        .containsExactly("job b has overtaken a");
     assertThat(queue(1, "a/1", "a/2", "b/1")).containsExactly("job a was claimed twice");
     assertThat(queue(0, "a/1", "b/1")).containsExactly("job a is lost");
     assertThat(queue(2, "a/1", "b/1")).containsExactly("job a was duplicated");
