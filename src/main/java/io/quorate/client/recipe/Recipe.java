@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A recipe that runs until it is closed. It outlasts outages and a full store, and logs a wait that
  * lasts longer than a second. If it ends without having been closed, it logs the reason.
  */
-public abstract sealed class Recipe implements AutoCloseable
-    permits AbstractCache, LeaderLatch, Registration, Session, Worker {
+// Not sealed, which would make every user of a lock depend on the library of the caches.
+public abstract class Recipe implements AutoCloseable {
   /** What a recipe is doing. */
   public enum State {
     /** It does its work, or waits only for its turn. */
