@@ -225,6 +225,17 @@ public final class Maintenance {
         Maintenance::toProof);
   }
 
+  /**
+   * The restores, forced clusters and repairs in the past of the cluster, encoded as {@code quorate
+   * utl backup} stores them; linearizable. Not in etcd. Empty for a member of 0.7.0 or earlier.
+   */
+  public CompletionStage<Bytes> ancestry() {
+    return channel.call(
+        RpcMethods.PROOF,
+        ProofRequest.getDefaultInstance(),
+        response -> Bytes.wrap(response.getAncestry().toByteArray()));
+  }
+
   /** The time of the cluster, to the second. etcd fails with {@link ClientException.Refused}. */
   public CompletionStage<Instant> time() {
     return channel.call(

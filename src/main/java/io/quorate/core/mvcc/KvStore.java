@@ -151,6 +151,13 @@ public final class KvStore {
     compacted = at;
   }
 
+  /** Continues at the later revision {@code first} with the same keys, and compacts there. */
+  public void skipTo(long first) {
+    Check.that(first > revision, "revision %d follows %d", first, revision);
+    revision = first;
+    compacted = first;
+  }
+
   /** A view for reads of the writing thread; valid until the next write. */
   public StoreView view() {
     return view(() -> {});

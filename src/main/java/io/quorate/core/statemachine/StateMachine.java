@@ -140,14 +140,13 @@ public final class StateMachine {
   }
 
   /**
-   * The same for the store {@code restored}, with an incarnation on which the members may have
-   * agreed. Its leases lose their checkpoints.
+   * The same for a {@code store} with the rows {@code restored}, and an incarnation on which the
+   * members may have agreed. Its leases lose their checkpoints.
    */
   public static Memtable bootstrapMemtable(
-      Collection<ClusterMember> members, long incarnation, DiskView restored) {
-    KvStore empty = emptyStore();
-    LeaseTable.restartAll(restored, empty);
-    return withMembers(empty, members, incarnation);
+      Collection<ClusterMember> members, long incarnation, KvStore store, DiskView restored) {
+    LeaseTable.restartAll(restored, store);
+    return withMembers(store, members, incarnation);
   }
 
   private static Memtable withMembers(

@@ -1,5 +1,7 @@
 package io.quorate.node.datadir;
 
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.base.BadValueException;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
@@ -17,8 +19,10 @@ import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.LongUnaryOperator;
 
@@ -41,16 +45,29 @@ public final class SnapshotRestore {
    * @param source what the store is made from
    * @param dataDir the data directory; it must not exist, or be empty
    * @param cluster the new cluster
-   * @param bumpRevision given the revision of the source, how many revisions to skip; if above 0,
-   *     the revisions up to the last skipped one are compacted
+   * @param timeline how the new timeline begins
    */
   public record Request(
-      StoreSource source, Path dataDir, ClusterFlags cluster, LongUnaryOperator bumpRevision) {
-    /** A request that skips a fixed number of revisions. */
+      StoreSource source, Path dataDir, ClusterFlags cluster, NewTimeline timeline) {
+    /** A request that skips a fixed number of revisions now. */
     public Request(StoreSource source, Path dataDir, ClusterFlags cluster, long bump) {
-      this(source, dataDir, cluster, revision -> bump);
+      this(
+          source,
+          dataDir,
+          cluster,
+          new NewTimeline(OptionalLong.empty(), Instant.now(), _ -> bump));
     }
   }
+
+  /**
+   * The timeline of the new cluster.
+   *
+   * @param parent the timeline of the source; if empty, the one that its store names
+   * @param time when it begins
+   * @param bump given the revision of the source, how many revisions to skip; if above 0, the
+   *     revisions up to the last skipped one are compacted
+   */
+  public record NewTimeline(OptionalLong parent, Instant time, LongUnaryOperator bump) {}
 
   /**
    * The new cluster, as flags describe it.
@@ -175,17 +192,31 @@ public final class SnapshotRestore {
     Path store = member.resolve(DataDir.STORE);
     DataDir.create(store);
     Bytes digest = source.writeTo(store, progress);
-    long bump =
+    Fork fork =
         RestoredStore.bootstrap(
             store,
             initialMembers.stream().map(MemberIdentity.InitialMember::toMember).toList(),
-            request.bumpRevision());
+            (revision, ancestry) -> fork(digest, revision, ancestry));
     MemberIdentity identity =
-        new MemberIdentity(clusterId(digest, bump), self.id(), request.cluster().name());
+        new MemberIdentity(fork.cluster(), self.id(), request.cluster().name());
     IdentityFile.write(member, new DataDir.Owner(identity, initialMembers), ClusterFormat.MINIMUM);
     Files.createFile(member.resolve(DataDir.RESTORED));
     new EtcdPaths(member).update(Optional.of(LmdbStore.file(store)));
     return identity;
+  }
+
+  private Fork fork(Bytes digest, long revision, Ancestry before) throws BadSnapshotException {
+    NewTimeline timeline = request.timeline();
+    long bump = timeline.bump().applyAsLong(revision);
+    if (bump < 0 || bump > Long.MAX_VALUE / 2 - revision) {
+      throw new BadSnapshotException(
+          "--bump-revision is " + Long.toUnsignedString(bump) + ", beyond the last revision");
+    }
+    long id = clusterId(digest, bump);
+    long own = before.forks().isEmpty() ? Ancestry.UNKNOWN : before.forks().getLast().timeline();
+    long parent = timeline.parent().orElse(own);
+    return new Fork(
+        id, id, parent, revision, revision + bump, timeline.time(), Ancestry.Cause.RESTORE);
   }
 
   /**

@@ -1,8 +1,12 @@
 package io.quorate.node.store;
 
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.base.Incarnation;
 import io.quorate.core.mvcc.DiskView;
+import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.Memtable;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
@@ -12,7 +16,6 @@ import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.function.LongUnaryOperator;
 
 /**
  * The store of a member of a new cluster that starts from a snapshot.
@@ -30,66 +33,75 @@ public final class RestoredStore {
 
   private RestoredStore() {}
 
+  /** Chooses the timeline of a restored store. */
+  public interface Departure {
+    /** The fork of a store at {@code revision}, which has had {@code ancestry} so far. */
+    Fork from(long revision, Ancestry ancestry) throws IOException;
+  }
+
   /**
-   * Turns the store in {@code dir} into that of a new cluster. Keys, leases and alarms stay. Leases
-   * restart with their full TTL, since they may have been renewed after the snapshot. Blocks.
+   * Turns the store in {@code dir} into that of a new cluster, on a new timeline. Keys, leases and
+   * alarms stay. Leases restart with their full TTL, since they may have been renewed after the
+   * snapshot. Blocks.
    *
    * @param members all members of the new cluster
-   * @param bump given the revision of the store, how many revisions are skipped, at least 0, so
-   *     that no revision that a client may know is used twice. If it is positive, all revisions up
-   *     to the last skipped one are compacted
-   * @return that number
-   * @throws BadSnapshotException if there are not so many revisions, or the store is not one of
-   *     Quorate
+   * @throws BadSnapshotException if the store is not one of Quorate
    * @throws IllegalArgumentException if a later version wrote the store
    * @throws IOException if the store cannot be opened or written
    */
-  public static long bootstrap(Path dir, Collection<ClusterMember> members, LongUnaryOperator bump)
+  public static Fork bootstrap(Path dir, Collection<ClusterMember> members, Departure departure)
       throws IOException {
-    return write(dir, members, bump, BOOTSTRAP_TERM, Incarnation.UNKNOWN);
+    try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
+      KvStore store = storeOf(disk);
+      Fork fork;
+      try (DiskView view = disk.openView()) {
+        store.beginBatch(view);
+        fork = departure.from(store.revision(), AncestryTable.read(store.view()));
+        AncestryTable.fork(store, fork);
+        store.endBatch();
+      }
+      write(disk, store, members, BOOTSTRAP_TERM, Incarnation.UNKNOWN);
+      return fork;
+    }
   }
 
   /**
-   * Like {@link #bootstrap}, for a cluster that keeps its ID. Clients such as Patroni take a member
-   * for stale if its term is below the last {@code term} of that cluster.
+   * Like {@link #bootstrap}, for a cluster that keeps its ID and its timeline. Clients such as
+   * Patroni take a member for stale if its term is below the last {@code term} of that cluster.
    */
   public static void continueCluster(
       Path dir, Collection<ClusterMember> members, long term, long incarnation) throws IOException {
-    write(dir, members, revision -> 0, Math.max(BOOTSTRAP_TERM, term), incarnation);
+    try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
+      write(disk, storeOf(disk), members, Math.max(BOOTSTRAP_TERM, term), incarnation);
+    }
   }
 
-  private static long write(
-      Path dir,
-      Collection<ClusterMember> members,
-      LongUnaryOperator skipped,
-      long term,
-      long incarnation)
-      throws IOException {
-    try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
-      StoreMeta before = disk.meta();
-      if (before == null) {
-        throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
-      }
-      long bump = skipped.applyAsLong(before.revision());
-      if (bump < 0 || bump > Long.MAX_VALUE / 2 - before.revision()) {
-        throw new BadSnapshotException(
-            "--bump-revision is " + Long.toUnsignedString(bump) + ", beyond the last revision");
-      }
-      long revision = before.revision() + bump;
-      Memtable rows;
-      try (DiskView view = disk.openView()) {
-        rows = StateMachine.bootstrapMemtable(members, incarnation, view);
-      }
-      disk.replaceMembership(
-          rows,
-          new StoreMeta(
-              RaftRecovery.BOOTSTRAP_INDEX,
-              term,
-              revision,
-              bump > 0 ? revision : before.compacted(),
-              0,
-              InitialStore.membership(members)));
-      return bump;
+  private static KvStore storeOf(LmdbStore disk) throws BadSnapshotException {
+    StoreMeta meta = disk.meta();
+    if (meta == null) {
+      throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
     }
+    return new KvStore(meta.revision(), meta.compacted(), 0);
+  }
+
+  private static void write(
+      LmdbStore disk,
+      KvStore store,
+      Collection<ClusterMember> members,
+      long term,
+      long incarnation) {
+    Memtable rows;
+    try (DiskView view = disk.openView()) {
+      rows = StateMachine.bootstrapMemtable(members, incarnation, store, view);
+    }
+    disk.replaceMembership(
+        rows,
+        new StoreMeta(
+            RaftRecovery.BOOTSTRAP_INDEX,
+            term,
+            store.revision(),
+            store.compacted(),
+            0,
+            InitialStore.membership(members)));
   }
 }

@@ -12,6 +12,7 @@ import io.quorate.core.mvcc.HistoryProof;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.MemberFacts;
@@ -90,7 +91,8 @@ record BackupService(
     ProofResponse.Builder response =
         ProofResponse.newBuilder()
             .setHeader(ResponseHeaderCodec.message(facts, view.revision()))
-            .setAppliedIndex(state.summary().appliedIndex());
+            .setAppliedIndex(state.summary().appliedIndex())
+            .setAncestry(string(AncestryTable.read(view).encode()));
     if (request.getAfter() <= 0) {
       return response.setRevision(view.revision()).build();
     }

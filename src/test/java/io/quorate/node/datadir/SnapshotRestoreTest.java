@@ -64,7 +64,7 @@ class SnapshotRestoreTest {
         new SnapshotSource(request.source().path(), true),
         request.dataDir(),
         request.cluster(),
-        request.bumpRevision());
+        request.timeline());
   }
 
   private static MemberIdentity restore(SnapshotRestore.Request request) throws DataDirException {

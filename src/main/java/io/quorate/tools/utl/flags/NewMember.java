@@ -13,7 +13,9 @@ import io.quorate.tools.offline.MemberFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
@@ -175,7 +177,12 @@ public final class NewMember {
     try {
       MemberIdentity identity =
           SnapshotRestore.restore(
-              new SnapshotRestore.Request(source, dir, cluster, revisions), bar::show);
+              new SnapshotRestore.Request(
+                  source,
+                  dir,
+                  cluster,
+                  new SnapshotRestore.NewTimeline(OptionalLong.empty(), Instant.now(), revisions)),
+              bar::show);
       bar.end();
       err.printf(
           "restored member %s of cluster %s in %s%n",

@@ -1,0 +1,45 @@
+package io.quorate.core.statemachine;
+
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
+import io.quorate.base.Bytes;
+import io.quorate.base.Check;
+import io.quorate.core.mvcc.KvStore;
+import io.quorate.core.mvcc.RevisionTimes;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.mvcc.SystemTable;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The {@link Ancestry} in the store. Every timeline begins with {@link #fork}. */
+public final class AncestryTable {
+  private static final Bytes KEY = Bytes.utf8("ancestry");
+
+  private AncestryTable() {}
+
+  /** The ancestry in {@code view}. */
+  public static Ancestry read(StoreView view) {
+    List<Bytes> rows = new ArrayList<>(1);
+    view.forEachTableRow(SystemTable.META, KEY, KEY, (_, value) -> !rows.add(value));
+    return rows.isEmpty() ? Ancestry.NONE : Ancestry.decode(rows.getFirst());
+  }
+
+  /**
+   * Records {@code fork}, within a batch of {@code store}, which is at its revision. If it skips
+   * revisions, all before its first one are compacted, so that clients list their keys again, and
+   * no earlier time finds that revision.
+   */
+  public static void fork(KvStore store, Fork fork) {
+    Check.that(
+        fork.revision() == store.revision(),
+        "a fork at %d of a store at %d",
+        fork.revision(),
+        store.revision());
+    store.putTable(SystemTable.META, KEY, read(store.view()).with(fork).encode());
+    if (fork.firstRevision() > fork.revision()) {
+      RevisionTimes.stamp(store, RevisionTimes.UNKNOWN);
+      RevisionTimes.stamp(store, fork.time().getEpochSecond());
+      store.skipTo(fork.firstRevision());
+    }
+  }
+}
