@@ -5,6 +5,7 @@ import io.quorate.node.integrity.StoreVerifier;
 import io.quorate.node.store.InitialStore;
 import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
+import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,6 +50,29 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     } catch (IOException | RuntimeException e) {
       file.close();
       throw e;
+    }
+  }
+
+  /**
+   * Checks, as this source would be, a snapshot that the caller has written to {@link
+   * LmdbStore#createFirst} of {@code dir}, which thus needs no room for a copy.
+   *
+   * @return the digest of the snapshot
+   */
+  public Bytes checkInPlace(Path dir, Progress progress) throws IOException {
+    SnapshotSource own =
+        new SnapshotSource(LmdbStore.createFirst(dir), skipHashCheck, skipRowCheck);
+    try (SnapshotFile file = SnapshotFile.open(own.path)) {
+      file.checkRestorable(skipHashCheck);
+      long bytes = file.storeBytes();
+      Bytes digest = file.digest(!skipHashCheck, read -> progress.copied(read, 2 * bytes));
+      if (!skipRowCheck && !skipHashCheck) {
+        file.verifyRows(read -> progress.copied(bytes + read, 2 * bytes));
+      } else if (!skipRowCheck) {
+        own.checkCopy(
+            file, dir, percent -> progress.copied(bytes * (100 + percent) / 100, 2 * bytes));
+      }
+      return digest;
     }
   }
 

@@ -3,6 +3,7 @@ package io.quorate.node.etcdformat;
 import io.quorate.base.Bytes;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.platform.files.Compression;
+import io.quorate.platform.files.UnnamedFile;
 import io.quorate.platform.files.Volume;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.EOFException;
@@ -11,8 +12,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -34,6 +35,7 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
   @Override
   public Bytes writeTo(Path dir, StoreSource.Progress progress) throws IOException {
     Path unpacked = dir.resolve(UNPACKED);
+    Optional<UnnamedFile> unnamed = UnnamedFile.behindLink(unpacked);
     try {
       unpack(unpacked, progress);
       try (StoreSource.Opened plain = snapshot.plain(unpacked).open(progress)) {
@@ -48,6 +50,7 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
               .replace(unpacked.toString(), "the content of " + snapshot.path()));
     } finally {
       Files.deleteIfExists(unpacked);
+      unnamed.ifPresent(UnnamedFile::close);
     }
   }
 
@@ -73,7 +76,7 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
   private static void copy(InputStream in, long total, Path to, StoreSource.Progress progress)
       throws IOException {
     Volume.of(to.resolveSibling("")).checkRoom(total);
-    try (OutputStream out = Files.newOutputStream(to, StandardOpenOption.CREATE_NEW)) {
+    try (OutputStream out = Files.newOutputStream(to)) {
       byte[] buffer = new byte[BUFFER_BYTES];
       long copied = 0;
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {

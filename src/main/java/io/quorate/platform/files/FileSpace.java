@@ -48,11 +48,6 @@ public final class FileSpace {
     unlink(file).ifPresent(FileSpace::free);
   }
 
-  /** Deletes {@code file}, which nobody has mapped, and frees its space before it returns. */
-  public static void deleteAndWait(Path file) throws IOException {
-    unlink(file).ifPresent(FileSpace::truncate);
-  }
-
   /**
    * Deletes {@code file}, and returns it for {@link #free}, which its last user calls. Empty if it
    * is a link, since its content then belongs to another name as well, and on Windows, where an

@@ -30,8 +30,12 @@ public final class MappedFiles {
 
   /**
    * Creates a private, sparse file. On Windows, Java can make a file sparse only at its creation.
+   * Opens and empties the file behind a link of {@link UnnamedFile}.
    */
   public static FileChannel create(Path file) throws IOException {
+    if (Files.isSymbolicLink(file) && Files.readSymbolicLink(file).startsWith("/proc")) {
+      return FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING);
+    }
     return FileChannel.open(
         file,
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.SPARSE),

@@ -8,25 +8,34 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A private file that vanishes with the process, however that ends. It needs {@code /proc};
- * elsewhere the file keeps its name, and the caller deletes it.
- *
- * @param path opens the file again while {@code channel} is open
+ * A private file that vanishes with the process, however that ends. No directory has it, and a
+ * symbolic link into {@code /proc} opens it for this process and for its children.
  */
-public record UnnamedFile(FileChannel channel, Path path) implements AutoCloseable {
+public final class UnnamedFile implements AutoCloseable {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
-  /** Creates {@code file}, and removes its name. */
-  public static UnnamedFile create(Path file) throws IOException {
-    FileChannel channel = DurableFile.createPrivate(file);
-    Path real = file.toRealPath();
-    try (Stream<Path> all =
-        Files.isDirectory(DESCRIPTORS) ? Files.list(DESCRIPTORS) : Stream.empty()) {
-      Optional<Path> link = all.filter(each -> leadsTo(each, real)).findAny();
-      if (link.isPresent()) {
-        Files.delete(file);
-      }
-      return new UnnamedFile(channel, link.orElse(file));
+  private final FileChannel channel;
+
+  private UnnamedFile(FileChannel channel) {
+    this.channel = channel;
+  }
+
+  /**
+   * Creates an empty file, and {@code link} to it, which the caller deletes and {@link
+   * MappedFiles#create} accepts. Without {@code /proc}, it creates neither.
+   */
+  public static Optional<UnnamedFile> behindLink(Path link) throws IOException {
+    if (!Files.isDirectory(DESCRIPTORS)) {
+      return Optional.empty();
+    }
+    FileChannel channel = DurableFile.createPrivate(link);
+    try (Stream<Path> all = Files.list(DESCRIPTORS.toRealPath())) {
+      Path real = link.toRealPath();
+      Optional<Path> descriptor = all.filter(each -> leadsTo(each, real)).findAny();
+      Files.delete(link);
+      Files.createSymbolicLink(
+          link, descriptor.orElseThrow(() -> new IOException(DESCRIPTORS + " lacks the file")));
+      return Optional.of(new UnnamedFile(channel));
     } catch (IOException e) {
       channel.close();
       throw e;
@@ -43,11 +52,15 @@ public record UnnamedFile(FileChannel channel, Path path) implements AutoCloseab
 
   /** Frees the space gradually, so that the syncs of a member on the same disk do not wait. */
   @Override
-  public void close() throws IOException {
-    if (Thread.currentThread().isInterrupted() || !channel.isOpen()) {
-      channel.close();
-    } else {
+  public void close() {
+    if (channel.isOpen() && !Thread.currentThread().isInterrupted()) {
       FileSpace.truncate(channel);
+      return;
+    }
+    try {
+      channel.close();
+    } catch (IOException e) {
+      // Nobody needs its content.
     }
   }
 }

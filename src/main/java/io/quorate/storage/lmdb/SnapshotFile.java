@@ -113,6 +113,14 @@ public final class SnapshotFile implements AutoCloseable {
     }
   }
 
+  /** The size of the store whose snapshot is arriving in {@code path}; 0 if it does not tell. */
+  public static long announcedBytes(Path path) throws IOException {
+    try (SnapshotFile file = new SnapshotFile(path, FileChannel.open(path))) {
+      MetaPage first = file.readMetaPage(0);
+      return first.magic() == MetaPage.MAGIC ? (first.lastPage() + 1) * first.pageBytes() : 0;
+    }
+  }
+
   /** Whether the file ends with a digest, judged by its size. */
   public boolean hasDigest() {
     return hasDigest;

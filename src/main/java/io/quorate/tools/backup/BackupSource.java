@@ -6,13 +6,13 @@ import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
 import io.quorate.platform.files.FileErrors;
+import io.quorate.platform.files.MappedFiles;
 import io.quorate.platform.files.SteadyOutput;
 import io.quorate.storage.lmdb.BadSnapshotException;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,7 +35,8 @@ public final class BackupSource implements StoreSource {
    * The store at {@code point}.
    *
    * @param users the backup whose users and roles it gets
-   * @param base the file for the copy of the base, unless {@link PointSearch} has made that
+   * @param base how the base is checked. Its file is used if {@link #copy} has put the base there;
+   *     otherwise the base goes straight into the store
    * @param notes gets a line that says which users the store has
    */
   public BackupSource(
@@ -75,25 +76,15 @@ public final class BackupSource implements StoreSource {
   }
 
   @Override
-  public Opened open(Progress progress) throws IOException {
-    BackupPart part = point.chain().base();
-    try {
-      if (Files.notExists(path())) {
-        copy(files, part, path(), bytes -> progress.copied(bytes, 0));
-      }
-      Optional<PartHead> head = files.head(part);
-      return new OpenBackup(base.open(progress), head);
-    } catch (BackupException e) {
-      throw new BadSnapshotException(String.valueOf(e.getMessage()));
-    }
+  public Opened open(Progress progress) {
+    return new OpenBackup();
   }
 
   /** Copies the snapshot of {@code base} to the new file {@code to}. Blocks. */
   static void copy(BackupFiles files, BackupPart base, Path to, LongConsumer progress)
       throws BackupException {
     try (PartReader reader = files.read(base);
-        FileChannel file =
-            FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+        FileChannel file = MappedFiles.create(to)) {
       reader.copyTo(new SteadyOutput(file), progress);
     } catch (BackupException e) {
       throw e;
@@ -103,22 +94,15 @@ public final class BackupSource implements StoreSource {
   }
 
   private final class OpenBackup implements Opened {
-    private final Opened snapshot;
-    private final Optional<PartHead> head;
-
-    OpenBackup(Opened snapshot, Optional<PartHead> head) {
-      this.snapshot = snapshot;
-      this.head = head;
-    }
-
     /**
      * The digest also depends on the revision, the keys and the users: members that differ in them
      * form no cluster.
      */
     @Override
     public Bytes writeTo(Path dir, Progress progress) throws IOException {
-      Bytes digest = snapshot.writeTo(dir, progress).concat(Bytes.ofLong(point.revision()));
+      Bytes digest = writeBase(dir, progress).concat(Bytes.ofLong(point.revision()));
       try (RestoredHistory history = new RestoredHistory(dir)) {
+        Optional<PartHead> head = files.head(point.chain().base());
         Optional<AuthState> auth = files.head(users).map(PartHead::auth);
         ChainReplay replay = new ChainReplay(files, point, history, head, auth);
         replay.run(changes, compacts, bytes -> progress.copied(bytes, 0));
@@ -131,9 +115,29 @@ public final class BackupSource implements StoreSource {
       }
     }
 
+    private Bytes writeBase(Path dir, Progress progress) throws IOException {
+      BackupPart part = point.chain().base();
+      boolean isCopied = path().toFile().length() > 0;
+      Path file = isCopied ? path() : LmdbStore.createFirst(dir);
+      try {
+        if (isCopied) {
+          try (Opened snapshot = base.open(progress)) {
+            return snapshot.writeTo(dir, progress);
+          }
+        }
+        copy(files, part, file, bytes -> progress.copied(bytes, 0));
+        return base.checkInPlace(dir, progress);
+      } catch (BackupException e) {
+        throw new BadSnapshotException(String.valueOf(e.getMessage()));
+      } catch (BadSnapshotException e) {
+        throw new BadSnapshotException(
+            String.valueOf(e.getMessage()).replace(file.toString(), part.name()));
+      }
+    }
+
     @Override
-    public void close() throws IOException {
-      snapshot.close();
+    public void close() {
+      // Nothing is open between calls.
     }
   }
 }

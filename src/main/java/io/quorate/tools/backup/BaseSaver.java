@@ -7,10 +7,12 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
-import io.quorate.platform.files.UnnamedFile;
+import io.quorate.platform.files.MappedFiles;
+import io.quorate.platform.log.Progress;
 import io.quorate.storage.lmdb.NativeLibraries;
 import io.quorate.storage.lmdb.SnapshotFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
@@ -36,7 +39,8 @@ public final class BaseSaver implements Backup.Bases {
     /**
      * Writes a snapshot of a member to {@code file}, which is empty. Blocks.
      *
-     * @param onData is told of data that arrives, which shows that the member has chosen its state
+     * @param onData is told of data that has arrived, which shows that the member has chosen its
+     *     state. It throws {@link UncheckedIOException} if the rest will not fit
      */
     void save(FileChannel file, Runnable onData) throws IOException;
   }
@@ -62,12 +66,12 @@ public final class BaseSaver implements Backup.Bases {
   @Override
   public Backup.Stored save(Backup.BaseWriter writer, Clock clock, Consumer<String> notes)
       throws IOException {
-    try (ScratchFolder scratch = new ScratchFolder(workDir, notes);
-        UnnamedFile copy = UnnamedFile.create(scratch.snapshot())) {
+    try (ScratchFolder scratch = new ScratchFolder(workDir);
+        FileChannel copy = MappedFiles.create(scratch.snapshot())) {
       NativeLibraries.load(workDir);
       AtomicReference<Instant> begun = new AtomicReference<>();
-      Path file = copy.path();
-      Saved saved = saveTo(copy, begun, clock);
+      Path file = scratch.snapshot();
+      Saved saved = saveTo(file, copy, begun, clock);
       return writer.write(
           saved.revision(),
           Objects.requireNonNullElseGet(begun.get(), clock::instant),
@@ -77,15 +81,15 @@ public final class BaseSaver implements Backup.Bases {
   }
 
   /** Saves a snapshot of the present to {@code file}, and verifies its rows. Blocks. */
-  private Saved saveTo(UnnamedFile file, AtomicReference<Instant> begun, Clock clock)
+  private Saved saveTo(Path path, FileChannel file, AtomicReference<Instant> begun, Clock clock)
       throws IOException {
     long revision = cluster.revision();
     long index = cluster.appliedIndex();
     for (int attempt = 1; ; attempt++) {
       begun.set(null);
-      file.channel().truncate(0);
+      file.truncate(0);
       try {
-        snapshots.save(file.channel(), () -> begun.compareAndSet(null, clock.instant()));
+        snapshots.save(file, onData(path, file, () -> begun.set(clock.instant())));
       } catch (BackupException e) {
         if (attempt == ATTEMPTS_MAX || !(e.getCause() instanceof ClientException.Unavailable)) {
           throw e;
@@ -94,7 +98,8 @@ public final class BaseSaver implements Backup.Bases {
         revision = cluster.revision();
         continue;
       }
-      Saved saved = read(file.path());
+      Progress.current().report("verifying the snapshot", 0, 0);
+      Saved saved = read(path);
       Optional<String> fault = fault(saved, revision, index);
       if (fault.isEmpty()) {
         return saved;
@@ -104,6 +109,25 @@ public final class BaseSaver implements Backup.Bases {
             "no current snapshot after %d attempts: %s".formatted(attempt, fault.get()));
       }
     }
+  }
+
+  /** Only the snapshot tells its size: the status of a member counts values as uncompressed. */
+  private Runnable onData(Path path, FileChannel file, Runnable onFirst) {
+    Progress progress = Progress.current();
+    progress.reportBytes("saving a snapshot", 0, 0);
+    AtomicLong total = new AtomicLong(-1);
+    return () -> {
+      try {
+        if (total.get() < 0) {
+          onFirst.run();
+          total.set(SnapshotFile.announcedBytes(path));
+          SpaceCheck.check(workDir, total.get() - file.size(), "the snapshot for a base");
+        }
+        progress.reportBytes("saving a snapshot", file.size(), total.get());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
   }
 
   private static Saved read(Path path) throws IOException {

@@ -110,11 +110,6 @@ public final class ClusterHistory implements Backup.History {
     return call(() -> clients.quick().range(Range.of(ANY_KEY))).revision();
   }
 
-  /** The size of the file of a member's store, which its snapshot has too. */
-  public long storeBytes() throws BackupException {
-    return call(() -> clients.quick().maintenance().status()).db().sizeBytes();
-  }
-
   /** An index that includes all acknowledged changes; 0 if the member cannot tell. */
   long appliedIndex() throws BackupException {
     try {

@@ -172,7 +172,7 @@ public final class PointSearch {
 
   /** The last revision before {@code moment} in a base; 0 if it does not tell. */
   private long revisionInBase(Chain chain, Instant moment) throws IOException {
-    SpaceCheck.checkRestore(files, RestorePoint.of(chain, chain.base()), scratch, scratch.parent());
+    SpaceCheck.checkRestore(files, RestorePoint.of(chain, chain.base()), scratch.parent());
     BackupSource.copy(files, chain.base(), scratch.snapshot(), bytes -> {});
     long second = moment.getEpochSecond() - 1;
     TimeSearch search = new TimeSearch(second, Instant.now().getEpochSecond());

@@ -22,8 +22,6 @@ import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.revert.KeyState;
 import io.quorate.tools.revert.Timeline;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -45,15 +43,15 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
     this.scratch = scratch;
     StoreSource.Progress silent = (bytes, total) -> {};
     try (StoreSource.Opened source = origin.open(silent)) {
-      source.writeTo(Files.createDirectory(scratch.dataDir()), silent);
-      store = new RestoredHistory(scratch.dataDir());
+      source.writeTo(scratch.store(), silent);
+      store = new RestoredHistory(scratch.store());
     }
   }
 
   /** Restores {@code point}, with the revisions before it that its chain has. */
   public RestoredKeys(BackupFiles files, RestorePoint point, ScratchFolder scratch)
       throws IOException {
-    SpaceCheck.checkRestore(files, point, scratch, scratch.parent());
+    SpaceCheck.checkRestore(files, point, scratch.parent());
     SnapshotSource base = new SnapshotSource(scratch.snapshot(), false);
     this(new BackupSource(files, point, point.later(), base, note -> {}).uncompacted(), scratch);
   }
@@ -148,8 +146,6 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   public void close() {
     try (scratch) {
       store.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
   }
 }

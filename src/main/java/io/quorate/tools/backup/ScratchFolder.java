@@ -1,64 +1,47 @@
 package io.quorate.tools.backup;
 
 import io.quorate.platform.files.FileErrors;
-import io.quorate.platform.files.FileSpace;
-import io.quorate.platform.files.ProcessLock;
+import io.quorate.platform.files.FileTrees;
+import io.quorate.platform.files.UnnamedFile;
+import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * A folder for an unencrypted copy of the store, which only its owner can read. It is deleted with
- * its content by {@link #close}, or when the process exits before that. The process holds a lock in
- * it, so that the next scratch folder can delete those of processes that were killed.
+ * A folder for unencrypted copies of the store, which only its owner can read. It is deleted by
+ * {@link #close}, or when the process exits before that. On Linux it holds only links to {@link
+ * UnnamedFile}s, so a process that is killed leaves no data.
  */
 public final class ScratchFolder implements AutoCloseable {
-  private static final String PREFIX = "quorate-backup-";
-
-  /** Gets its one byte when it is locked: an empty one belongs to a folder that is being made. */
-  private static final String LOCK = "lock";
-
   private final Path parent;
   private final Path path;
-  private final ProcessLock lock;
-  private final Thread onExit = new Thread(this::deleteAtOnce, "backup-scratch");
-
-  private interface Deletion {
-    void delete(Path file) throws IOException;
-  }
+  private final List<UnnamedFile> files = new ArrayList<>();
+  private final Thread onExit = new Thread(this::delete, "backup-scratch");
 
   /** Creates a folder in {@code parent}, which exists. */
   public ScratchFolder(Path parent) throws BackupException {
-    this(parent, note -> {});
-  }
-
-  /** The same; {@code notes} gets a line for each abandoned folder that is deleted. */
-  public ScratchFolder(Path parent, Consumer<String> notes) throws BackupException {
     this.parent = parent;
     try {
-      this.path = Files.createTempDirectory(parent, PREFIX);
-      this.lock = lock(path);
+      this.path = Files.createTempDirectory(parent, "quorate-backup-");
     } catch (IOException e) {
       throw new BackupException(
           "cannot create a directory in " + parent + ": " + FileErrors.reason(e), e);
     }
     try {
       Runtime.getRuntime().addShutdownHook(onExit);
+      UnnamedFile.behindLink(snapshot()).ifPresent(files::add);
+      UnnamedFile.behindLink(LmdbStore.createFirst(store())).ifPresent(files::add);
     } catch (IllegalStateException exiting) {
-      deleteAtOnce();
+      close();
       throw new BackupException("interrupted", exiting);
+    } catch (IOException e) {
+      close();
+      throw new BackupException(
+          "cannot create a file in " + parent + ": " + FileErrors.reason(e), e);
     }
-    deleteAbandoned(parent, notes);
   }
 
   /** The directory that contains this folder. */
@@ -66,61 +49,21 @@ public final class ScratchFolder implements AutoCloseable {
     return parent;
   }
 
-  private static ProcessLock lock(Path folder) throws IOException {
-    try {
-      ProcessLock lock = ProcessLock.tryLock(folder.resolve(LOCK)).orElseThrow();
-      try {
-        lock.channel().write(ByteBuffer.allocate(1));
-        return lock;
-      } catch (IOException e) {
-        lock.close();
-        throw e;
-      }
-    } catch (IOException e) {
-      delete(folder, Files::delete);
-      throw e;
-    }
-  }
-
-  private void deleteAbandoned(Path parent, Consumer<String> notes) {
-    try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, PREFIX + "*")) {
-      folders.forEach(folder -> deleteIfAbandoned(folder, notes));
-    } catch (IOException | DirectoryIteratorException e) {
-      // A folder may permit writes, and no list.
-    }
-  }
-
-  private void deleteIfAbandoned(Path folder, Consumer<String> notes) {
-    try {
-      if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)
-          && Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(path))
-          && Files.size(folder.resolve(LOCK)) > 0) {
-        Optional<ProcessLock> free = ProcessLock.tryLock(folder.resolve(LOCK));
-        if (free.isPresent()) {
-          deleteAndUnlock(folder, free.get(), FileSpace::deleteAndWait);
-          notes.accept("deleted " + folder + ", the temporary copy of a run that was killed");
-        }
-      }
-    } catch (IOException | UncheckedIOException e) {
-      // It has no lock, or its owner has just deleted it. The backup does not depend on it.
-    }
-  }
-
-  /** The file for a snapshot; it does not exist yet. */
+  /** The file for a snapshot; it is empty or missing at first. */
   public Path snapshot() {
     return path.resolve("snapshot.db");
   }
 
-  /** The data directory of a member that is restored aside; it does not exist yet. */
-  public Path dataDir() {
-    return path.resolve("data");
+  /** The directory for one store, which must not be defragmented. */
+  public Path store() {
+    return path.resolve("store");
   }
 
+  /** Nobody may have mapped the files any more. */
   @Override
-  public synchronized void close() throws IOException {
-    // After an interrupt there is no time to free the space gently.
-    boolean isUrgent = Thread.currentThread().isInterrupted();
-    deleteAndUnlock(path, lock, isUrgent ? Files::delete : FileSpace::deleteAndWait);
+  public void close() {
+    delete();
+    files.forEach(UnnamedFile::close);
     try {
       Runtime.getRuntime().removeShutdownHook(onExit);
     } catch (IllegalStateException exiting) {
@@ -128,38 +71,7 @@ public final class ScratchFolder implements AutoCloseable {
     }
   }
 
-  /** Another thread may still read these files, or have mapped them. */
-  private synchronized void deleteAtOnce() {
-    try {
-      delete(path, Files::delete);
-    } catch (IOException | UncheckedIOException e) {
-      // That thread has added a file, and deletes the rest.
-    }
-  }
-
-  private static void deleteAndUnlock(Path folder, ProcessLock lock, Deletion regular)
-      throws IOException {
-    try (lock) {
-      delete(folder, regular);
-    }
-  }
-
-  /** Deletes the lock last, so that an interrupted deletion is continued. */
-  private static void delete(Path folder, Deletion regular) throws IOException {
-    Path lock = folder.resolve(LOCK);
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        if (file.equals(folder)) {
-          Files.deleteIfExists(lock);
-          Files.delete(folder);
-        } else if (!Files.isRegularFile(file)) {
-          Files.delete(file);
-        } else if (!file.equals(lock)) {
-          regular.delete(file);
-        }
-      }
-    } catch (NoSuchFileException e) {
-      // It is deleted already.
-    }
+  private synchronized void delete() {
+    FileTrees.tryDelete(path);
   }
 }

@@ -41,41 +41,23 @@ public final class SpaceCheck {
     }
   }
 
-  /**
-   * Checks the room to restore {@code point}: for its base in {@code scratch} unless it is there,
-   * and for the base with all changes in {@code dataDir}.
-   */
-  public static void checkRestore(
-      BackupFiles files, RestorePoint point, ScratchFolder scratch, Path dataDir)
+  /** Checks that {@code dir} has room for the base of {@code point} with all its changes. */
+  public static void checkRestore(BackupFiles files, RestorePoint point, Path dir)
       throws IOException {
-    Path workDir = scratch.parent();
     BackupPart base = point.chain().base();
     Map<String, Long> sizes = files.target().sizes(base.chainName());
-    long baseBytes = sizes.getOrDefault(base.name(), 0L);
     long storeBytes =
-        baseBytes
+        sizes.getOrDefault(base.name(), 0L)
             + point.changes().stream()
                 .filter(part -> part.revision() <= point.revision())
                 .mapToLong(part -> sizes.getOrDefault(part.name(), 0L))
                 .sum();
-    long copyBytes = Files.exists(scratch.snapshot()) ? 0 : baseBytes;
-    check(workDir, copyBytes, "the copy of the base");
-    if (isOneVolume(existing(workDir), existing(dataDir))) {
-      check(dataDir, copyBytes + storeBytes, "the restored store with the copy of its base");
-    } else {
-      check(dataDir, storeBytes, "the restored store");
-    }
+    check(dir, storeBytes, "the restored store");
   }
 
   private static Path existing(Path dir) {
     Path path = dir.toAbsolutePath();
     Path parent = path.getParent();
     return parent == null || Files.exists(path) ? path : existing(parent);
-  }
-
-  private static boolean isOneVolume(Path one, Path other) throws IOException {
-    return one.getFileSystem().supportedFileAttributeViews().contains("unix")
-        ? Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"))
-        : one.equals(other);
   }
 }

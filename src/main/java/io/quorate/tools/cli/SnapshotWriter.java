@@ -3,6 +3,7 @@ package io.quorate.tools.cli;
 import io.quorate.base.Bytes;
 import io.quorate.platform.files.SteadyOutput;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow.Subscriber;
@@ -22,7 +23,8 @@ final class SnapshotWriter implements Subscriber<Bytes> {
   private long bytes;
 
   /**
-   * @param progress receives the number of bytes written so far
+   * @param progress receives the number of bytes written so far, and may refuse the rest with an
+   *     {@link UncheckedIOException}
    */
   SnapshotWriter(FileChannel file, LongConsumer progress) {
     this.file = new SteadyOutput(file);
@@ -54,6 +56,9 @@ final class SnapshotWriter implements Subscriber<Bytes> {
     } catch (IOException e) {
       from.cancel();
       written.completeExceptionally(e);
+    } catch (UncheckedIOException e) {
+      from.cancel();
+      written.completeExceptionally(e.getCause());
     }
   }
 

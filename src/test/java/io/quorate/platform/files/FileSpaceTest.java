@@ -35,8 +35,8 @@ class FileSpaceTest {
     try (RandomAccessFile created = new RandomAccessFile(kept.toFile(), "rw")) {
       created.setLength(BYTES);
     }
-    FileSpace.deleteAndWait(Files.createSymbolicLink(dir.resolve("symbolic"), kept));
-    FileSpace.deleteAndWait(Files.createLink(dir.resolve("hard"), kept));
+    FileSpace.delete(Files.createSymbolicLink(dir.resolve("symbolic"), kept));
+    FileSpace.delete(Files.createLink(dir.resolve("hard"), kept));
     assertThat(kept).hasSize(BYTES);
     assertThat(dir.toFile().list()).containsExactly("kept");
   }

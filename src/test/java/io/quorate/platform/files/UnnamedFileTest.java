@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,10 +16,12 @@ class UnnamedFileTest {
   @Test
   @EnabledOnOs(OS.LINUX)
   void canBeReadAlthoughNoDirectoryHasIt(@TempDir Path dir) throws IOException {
-    try (UnnamedFile file = UnnamedFile.create(dir.resolve("copy"))) {
-      file.channel().write(ByteBuffer.wrap(new byte[] {1, 2}));
-      assertThat(Files.readAllBytes(file.path())).containsExactly(1, 2);
-      assertThat(dir).isEmptyDirectory();
+    Path link = dir.resolve("copy");
+    try (UnnamedFile _ = UnnamedFile.behindLink(link).orElseThrow();
+        FileChannel file = MappedFiles.create(link)) {
+      file.write(ByteBuffer.wrap(new byte[] {1, 2}));
+      assertThat(Files.readAllBytes(link)).containsExactly(1, 2);
+      assertThat(Files.getAttribute(link, "unix:nlink")).isEqualTo(0);
     }
   }
 }

@@ -236,22 +236,6 @@ class BackupFilesTest {
   }
 
   @Test
-  void deletesTheScratchFolderOfAKilledProcess() throws Exception {
-    Path killed = Files.createDirectory(folder.resolve("quorate-backup-1"));
-    Files.write(killed.resolve("lock"), new byte[1]);
-    Files.write(killed.resolve("snapshot.db"), content);
-    Path foreign = Files.createDirectory(folder.resolve("quorate-backup-2"));
-    List<String> notes = new ArrayList<>();
-    try (ScratchFolder running = new ScratchFolder(folder, notes::add)) {
-      assertThat(notes).singleElement().asString().startsWith("deleted " + killed);
-      Files.write(running.snapshot(), content);
-      new ScratchFolder(folder).close();
-      assertThat(running.snapshot()).exists();
-    }
-    assertThat(new FolderTarget(folder).names()).containsExactly(foreign.getFileName().toString());
-  }
-
-  @Test
   void failureLeavesNothing() throws Exception {
     BackupFiles files = files(false);
     assertThatThrownBy(() ->

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
+import io.quorate.platform.files.FileTrees;
 import io.quorate.server.TestMember;
 import io.quorate.testkit.BulkData;
 import java.io.File;
@@ -46,8 +47,11 @@ class BackupSignalIT {
       Process killed = start(endpoint, "--base-every=1ms");
       waitFor(killed, this::hasSnapshot);
       killed.destroyForcibly().waitFor();
+      for (File left : list(work.toFile()).toList()) {
+        assertThat(WorkDirTest.namedBytes(left.toPath())).isZero();
+        FileTrees.delete(left.toPath());
+      }
       assertThat(start(endpoint, "--base-every=1ms").waitFor()).isZero();
-      assertThat(work).isEmptyDirectory();
       for (File part : halfParts()) {
         Files.delete(part.toPath());
       }

@@ -293,7 +293,7 @@ class BackupTest extends BackupFixture {
     }
     assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
         .isOne();
-    assertThat(text.toString()).startsWith("Error: the copy of the base needs 8.0 TB in ");
+    assertThat(text.toString()).startsWith("Error: the restored store needs 8.0 TB in ");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.quorate.tools.utl.backup;
 
 import io.quorate.client.Client;
-import io.quorate.platform.log.Progress;
 import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.backup.Backup;
 import io.quorate.tools.backup.BackupException;
@@ -11,7 +10,6 @@ import io.quorate.tools.backup.BaseSaver;
 import io.quorate.tools.backup.ClusterHistory;
 import io.quorate.tools.backup.MetricsFile;
 import io.quorate.tools.backup.Retention;
-import io.quorate.tools.backup.SpaceCheck;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
 import io.quorate.tools.cli.SnapshotSave;
@@ -115,7 +113,7 @@ public final class BackupCommand implements Callable<Integer> {
               cluster,
               new BaseSaver(
                   cluster,
-                  (file, onData) -> save(clients.snapshots(), cluster.storeBytes(), file, onData),
+                  (file, onData) -> save(clients.snapshots(), file, onData),
                   target.workDir()),
               baseAge,
               Clock.systemUTC(),
@@ -233,24 +231,13 @@ public final class BackupCommand implements Callable<Integer> {
             .formatted(part.revision(), part.clusterText(), part.name()));
   }
 
-  private void save(Client client, long total, FileChannel file, Runnable onData)
-      throws BackupException {
-    SpaceCheck.check(target.workDir(), total, "the snapshot for a base");
-    Progress progress = Progress.current();
-    progress.reportBytes("saving a snapshot", 0, total);
+  private void save(Client client, FileChannel file, Runnable onData) throws BackupException {
     try {
       SnapshotSave.fetch(
-          client.maintenance().nativeSnapshot(),
-          file,
-          member.timeout(),
-          bytes -> {
-            onData.run();
-            progress.reportBytes("saving a snapshot", bytes, total);
-          });
+          client.maintenance().nativeSnapshot(), file, member.timeout(), bytes -> onData.run());
     } catch (CommandException e) {
       throw new BackupException(
           String.valueOf(e.getMessage()), Objects.requireNonNullElse(e.getCause(), e));
     }
-    progress.report("verifying the snapshot", 0, 0);
   }
 }

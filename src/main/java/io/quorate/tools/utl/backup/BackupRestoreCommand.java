@@ -95,13 +95,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   private long restoreBackup() throws IOException {
     try (BackupTarget open = target.open();
-        ScratchFolder scratch = new ScratchFolder(target.workDir(), this::note)) {
+        ScratchFolder scratch = new ScratchFolder(target.workDir())) {
       BackupFiles files = target.files(open);
       Listing listing = files.listing();
       Optional<RestorePoint.Users> choice = choice();
       RestorePoint point = point(cluster.search(files, listing, scratch));
       BackupPart withUsers = point.users(files, choice);
-      SpaceCheck.checkRestore(files, point, scratch, member.dataDir());
+      SpaceCheck.checkRestore(files, point, member.dataDir());
       note("restoring from the base " + point.chain().base().name());
       SnapshotSource base = rows.source(scratch.snapshot(), member.skipsHashCheck());
       return create(

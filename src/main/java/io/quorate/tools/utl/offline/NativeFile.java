@@ -6,7 +6,6 @@ import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.backup.ScratchFolder;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +28,8 @@ record NativeFile(Path path, @Nullable ScratchFolder scratch) implements AutoClo
     ScratchFolder scratch = new ScratchFolder(Path.of(temp));
     StoreSource.Progress silent = (bytes, total) -> {};
     try (StoreSource.Opened source = snapshot.open(silent)) {
-      source.writeTo(Files.createDirectory(scratch.dataDir()), silent);
-      return new NativeFile(LmdbStore.file(scratch.dataDir()), scratch);
+      source.writeTo(scratch.store(), silent);
+      return new NativeFile(LmdbStore.file(scratch.store()), scratch);
     } catch (IOException | RuntimeException e) {
       scratch.close();
       throw e;
@@ -38,7 +37,7 @@ record NativeFile(Path path, @Nullable ScratchFolder scratch) implements AutoClo
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     if (scratch != null) {
       scratch.close();
     }
