@@ -76,6 +76,11 @@ public record Ancestry(List<Fork> forks) {
       }
       time = time.truncatedTo(ChronoUnit.MILLIS);
     }
+
+    /** Whether it has skipped revisions, and so compacted all earlier ones. */
+    public boolean skips() {
+      return firstRevision > revision;
+    }
   }
 
   /** Copies the list. */

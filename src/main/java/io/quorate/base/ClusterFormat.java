@@ -25,7 +25,12 @@ public enum ClusterFormat {
   /** Large values in pieces. */
   PIECES("0.6.0"),
   /** Compressed values. */
-  COMPRESSION("0.7.0");
+  COMPRESSION("0.7.0"),
+  /**
+   * Entries that begin a timeline. Members never agree on this format: only one that continues its
+   * cluster alone writes such an entry, and needs nobody's consent.
+   */
+  FORKS("0.8.0");
 
   /** The format of a new data directory, and the oldest that another member may have. */
   public static final ClusterFormat MINIMUM = PIECES;

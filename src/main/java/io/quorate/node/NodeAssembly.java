@@ -12,7 +12,6 @@ import io.quorate.core.raft.ConfChange;
 import io.quorate.core.raft.LeaderPriority;
 import io.quorate.core.raft.RaftConfig;
 import io.quorate.core.statemachine.ClusterMember;
-import io.quorate.core.statemachine.MemberChange;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StateMachineCommand;
 import io.quorate.core.statemachine.StoreMeta;
@@ -74,6 +73,7 @@ import io.quorate.storage.lmdb.CorruptStoreException;
 import io.quorate.storage.lmdb.LmdbStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -231,6 +231,10 @@ final class NodeAssembly {
     return diskSpace.whenRoom(() -> listeners.format().apply(format));
   }
 
+  private void requireFormat(ClusterFormat format) {
+    var _ = raiseFormat(format);
+  }
+
   private Executor shortReaders() {
     return threads.system().dispatchers().lookup(Dispatchers.shortReaders());
   }
@@ -293,7 +297,7 @@ final class NodeAssembly {
   /**
    * Starts the actors, and connects to the other members.
    *
-   * @throws IOException if an address cannot be bound
+   * @throws IOException if an address cannot be bound, or a forced member cannot read its log
    */
   void start() throws IOException {
     cluster.capabilities().recoverFormat();
@@ -306,6 +310,8 @@ final class NodeAssembly {
     journals.useSpace(diskSpace);
     journals.reportTo(threads.progress());
     StoreMeta meta = meta();
+    Instant now = Instant.ofEpochMilli(clock.unixMillis());
+    Optional<ConfChange> forced = ForcedEntry.of(settings, meta, host, now, this::requireFormat);
     LeaseLimits leases =
         LeaseLimits.of(settings.timing().electionTicks(), settings.timing().tick().toMillis())
             .withCheckpointInterval(limits.leaseCheckpointInterval().toNanos());
@@ -322,7 +328,7 @@ final class NodeAssembly {
     undo.start();
     NodeActors.start(actors.checkpointer(), checkpointer());
     NodeActors.start(actors.apply(), applyActor(leases.minTtlSeconds()));
-    NodeActors.start(actors.raft(), raftActor(meta));
+    NodeActors.start(actors.raft(), raftActor(meta, forced));
     if (settings.space().compaction().isOn()) {
       NodeActors.start(actors.autoCompactor(), autoCompactor());
     }
@@ -417,7 +423,8 @@ final class NodeAssembly {
             corruption.digests(),
             metrics,
             listeners.proposals(),
-            claim(HeapUse.MEMTABLES));
+            claim(HeapUse.MEMTABLES),
+            this::requireFormat);
     ApplyActor.RaftListener raft =
         new ApplyActor.RaftListener() {
           @Override
@@ -473,7 +480,7 @@ final class NodeAssembly {
     }
   }
 
-  private Behavior<RaftCommand> raftActor(StoreMeta meta) {
+  private Behavior<RaftCommand> raftActor(StoreMeta meta, Optional<ConfChange> forced) {
     ClusterMember self = settings.self();
     NodeSettings.Elections elections = settings.elections();
     return RaftActor.create(
@@ -491,9 +498,7 @@ final class NodeAssembly {
             elections.leaderPriority(),
             settings.membership().readReplica(),
             host.random(Long.MAX_VALUE),
-            settings.cluster().forcesNew()
-                ? Optional.of(ConfChange.forced(self.id(), MemberChange.keepOnly(self).encode()))
-                : Optional.empty()),
+            forced),
         new RaftActor.Dependencies(
             inFlight.inbox(),
             inFlight.proposals(),

@@ -10,6 +10,7 @@ import io.quorate.net.sockets.Sockets;
 import io.quorate.net.tls.TlsContext;
 import io.quorate.net.urls.EtcdUrl;
 import io.quorate.node.Node;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.StartException;
 import io.quorate.node.datadir.MemberIdentity;
@@ -31,9 +32,14 @@ final class NodeFlags {
       MemberStarter.Request request, BootstrappedMember member, TlsContext tls)
       throws IOException, StartException {
     ServerConfig config = request.config();
+    Forcing requested = request.dataDir().forcing();
+    Forcing forcing = requested == Forcing.NONE ? Forcing.FLAG : requested;
     return new NodeSettings(
         new NodeSettings.Cluster(
-            member.identity().clusterId(), member.members(), member.joins(), member.forcesNew()),
+            member.identity().clusterId(),
+            member.members(),
+            member.joins(),
+            member.forcesNew() ? forcing : Forcing.NONE),
         self(config, member.identity()),
         request.dataDir().claimJournal(config.storage().walDir()),
         request.dataDir().store(),

@@ -8,6 +8,7 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.statemachine.Alarm;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.integrity.Quarantine;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.QuarantinedException;
@@ -181,7 +182,7 @@ class CorruptStoreTest extends SimulatedCluster {
     }
     QuarantineExit.force(
         store(id), store(id).resolveSibling("journal"), List.copyOf(members.values()));
-    forcesNew = true;
+    forcing = Forcing.COMMAND;
     Node alone = start(id);
     assertThat(keys(alone)).hasSize(50).contains("k7=other");
   }

@@ -2,8 +2,15 @@ package io.quorate.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
+import io.quorate.core.mvcc.StoreView;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.members.MemberGoneException;
+import io.quorate.storage.lmdb.LmdbStore;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,10 +22,61 @@ class ForceNewClusterTest extends SimulatedCluster {
   }
 
   private Node startForced(long id) {
-    forcesNew = true;
+    return startForced(id, Forcing.FLAG);
+  }
+
+  private Node startForced(long id, Forcing how) {
+    forcing = how;
     Node node = start(id);
-    forcesNew = false;
+    forcing = Forcing.NONE;
     return node;
+  }
+
+  private List<Fork> forks(Node node) {
+    readIndex(node);
+    return node.readAccess().read(view -> AncestryTable.read(view).forks());
+  }
+
+  private void writeAndLoseTheCluster() {
+    bootstrap(3);
+    put(leader(), "a", "1");
+    readIndex(nodes.get(1L));
+    stopAll();
+  }
+
+  @Test
+  void theFlagRecordsOneForkHoweverOftenTheMemberStarts() {
+    writeAndLoseTheCluster();
+    List<Fork> first = forks(startForced(1));
+    assertThat(first)
+        .singleElement()
+        .extracting(Fork::cluster, Fork::parent, Fork::revision, Fork::firstRevision, Fork::cause)
+        .containsExactly(CLUSTER, CLUSTER, 2L, 2L, Ancestry.Cause.FORCED_CLUSTER);
+    // Only the log knows that the member is alone.
+    kill(1);
+    assertThat(forks(startForced(1))).isEqualTo(first);
+    stop(1);
+    assertThat(forks(startForced(1))).isEqualTo(first);
+  }
+
+  @Test
+  void aForkIsTheSameAfterARebuildFromTheLogAndOnANewMember() throws IOException {
+    writeAndLoseTheCluster();
+    Node alone = startForced(1, Forcing.COMMAND);
+    put(alone, "b", "2");
+    List<Fork> forks = forks(alone);
+    long first = forks.getFirst().firstRevision();
+    assertThat(first).isGreaterThan(1_000_000_000);
+    stop(1);
+    LmdbStore.discard(store(1));
+    Node rebuilt = start(1);
+    assertThat(forks(rebuilt)).isEqualTo(forks);
+    add(4, false);
+    Node added = start(4, rebuilt.state().members(), true);
+    assertThat(keys(added)).containsExactly("a=1", "b=2");
+    assertThat(forks(added)).isEqualTo(forks);
+    assertThat(added.readAccess().read(StoreView::revision)).isEqualTo(first + 1);
+    assertThat(added.readAccess().read(StoreView::compacted)).isEqualTo(first);
   }
 
   @Test

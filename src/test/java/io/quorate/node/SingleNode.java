@@ -3,6 +3,7 @@ package io.quorate.node;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.net.tls.TlsContext;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.platform.files.Volume;
 import java.io.IOException;
@@ -29,7 +30,7 @@ public final class SingleNode {
     ClusterMember self =
         new ClusterMember(ID, "m0", List.of("http://127.0.0.1:2380"), List.of(), false);
     return new NodeSettings(
-        new NodeSettings.Cluster(ID, List.of(self), false, false),
+        new NodeSettings.Cluster(ID, List.of(self), false, Forcing.NONE),
         self,
         Files.createDirectories(dir.resolve("journal")),
         Files.createDirectories(dir.resolve("store")),

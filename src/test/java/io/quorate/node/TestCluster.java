@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.statemachine.AutoCompaction;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachineCommand;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.node.request.EtcdExceptions;
@@ -50,7 +51,7 @@ abstract class TestCluster {
   boolean autoPromote;
   boolean strictReconfigCheck;
   boolean replaceLost;
-  boolean forcesNew;
+  Forcing forcing = Forcing.NONE;
   Predicate<List<String>> admitted = urls -> false;
 
   /** A peer URL that no member has. */
@@ -110,7 +111,7 @@ abstract class TestCluster {
 
   Node start(long id, List<ClusterMember> known, boolean joins) {
     try {
-      nodes.put(id, launch(new NodeSettings.Cluster(CLUSTER, known, joins, forcesNew), id));
+      nodes.put(id, launch(new NodeSettings.Cluster(CLUSTER, known, joins, forcing), id));
       return nodes.get(id);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.members.MemberGoneException;
 import java.time.Duration;
@@ -104,7 +105,7 @@ class WipedDiskTest extends SimulatedCluster {
     put(leader(), "new", "v");
     assertThat(keys(leader())).hasSize(21).doesNotContain("precious=v");
     members.keySet().forEach(this::kill);
-    forcesNew = true;
+    forcing = Forcing.FLAG;
     assertThat(keys(start(3))).containsExactly("precious=v");
   }
 

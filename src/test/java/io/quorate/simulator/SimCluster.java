@@ -336,7 +336,7 @@ final class SimCluster implements SimNode.Listener {
         stats.count(SimFault.REBUILD);
         node.disk().requestRebuild();
       }
-      node.start(false);
+      node.start();
     }
   }
 

@@ -1,6 +1,16 @@
 package io.quorate.simulator;
 
+import io.quorate.base.Bytes;
+import io.quorate.core.mvcc.KeyRange;
+import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.RangeReader;
+import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.raft.RaftCore;
+import io.quorate.node.ReadAccess;
+import io.quorate.node.config.Forcing;
+import io.quorate.proto.etcd.RangeResponse;
+import io.quorate.server.api.kv.KvMessages;
+import io.quorate.simulator.check.SimModel;
 import io.quorate.simulator.member.SimNode;
 import java.util.List;
 
@@ -44,13 +54,27 @@ final class SimDisasters {
     cluster.invariants.diverge();
     cluster.removed.addAll(cluster.ids());
     cluster.removed.remove(one.id);
-    for (boolean forces : List.of(true, false)) {
+    Forcing how = cluster.random.chance(500) ? Forcing.FLAG : Forcing.COMMAND;
+    for (Forcing forcing : List.of(how, Forcing.NONE)) {
       one.crash();
-      one.start(forces);
+      one.start(forcing);
       cluster.await(
-          "the forced member has all data", SECONDS_MAX, () -> one.isReady() && one.verify());
+          "the forced member has all data",
+          SECONDS_MAX,
+          () -> one.isReady() && (how == Forcing.FLAG ? one.verify() : hasSkippedWithAllKeys()));
     }
     cluster.await("the former members exit", SECONDS_MAX, this::haveOthersExited);
+  }
+
+  /** The model has ended with the first timeline. */
+  private boolean hasSkippedWithAllKeys() {
+    SimModel model = cluster.invariants.model();
+    KvOp.Range all = KvOp.Range.of(new KeyRange(Bytes.EMPTY, null));
+    ReadAccess reads = one.node().readAccess();
+    var found =
+        (RangeResponse) reads.read(view -> KvMessages.encode(RangeReader.execute(view, all)));
+    return reads.read(StoreView::compacted) > model.revision() + 1
+        && found.getKvsList().equals(model.pairs(""));
   }
 
   /** The others bootstrap a second cluster, which must not harm the member with the data. */
@@ -59,10 +83,10 @@ final class SimDisasters {
     cluster.invariants.diverge();
     one.crash();
     others.forEach(SimNode::wipe);
-    others.forEach(node -> node.start(false));
+    others.forEach(node -> node.start());
     cluster.await(
         "a second cluster", SECONDS_MAX, () -> others.stream().allMatch(SimNode::isReady));
-    one.start(false);
+    one.start();
     remove(one, others.get(0));
     cluster.await("the member has its data", SECONDS_MAX, one::verify);
   }
@@ -97,7 +121,7 @@ final class SimDisasters {
     cluster.await("the former members exit", SECONDS_MAX, this::haveOthersExited);
     one.crash();
     one.disk().destroyStore();
-    one.start(false);
+    one.start();
     cluster.await("the repair", SECONDS_MAX, () -> one.isReady() && one.verify());
   }
 
@@ -119,7 +143,7 @@ final class SimDisasters {
     cluster.network.endFaults();
     cluster.lose(added);
     added.wipe();
-    added.start(false);
+    added.start();
     cluster.await(
         "it joins or is refused", SECONDS_MAX, () -> added.isReady() || !added.process().isUp());
   }
@@ -132,7 +156,7 @@ final class SimDisasters {
     cluster.nodes().forEach(SimNode::crash);
     for (SimNode node : cluster.nodes()) {
       node.disk().damageRow(cluster.invariants.model().revision());
-      node.start(false);
+      node.start();
     }
     cluster.await("an alarm", SECONDS_MAX, () -> !one.node().state().summary().alarms().isEmpty());
   }

@@ -287,7 +287,7 @@ final class SimNemesis {
     cluster.lose(node);
     if (random.chance(700) && node.checksItsDisk()) {
       node.wipe();
-      node.start(false);
+      node.start();
     }
   }
 

@@ -94,7 +94,7 @@ final class SimRollbacks {
     SimNode leader = cluster.leader();
     if (leader != null) {
       leader.crash();
-      leader.start(false);
+      leader.start();
       write();
     }
     return leader != null;
@@ -156,7 +156,7 @@ final class SimRollbacks {
 
   private void start(SimNode node) {
     if (!node.process().isUp()) {
-      node.start(false);
+      node.start();
     }
   }
 

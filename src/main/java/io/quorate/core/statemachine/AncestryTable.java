@@ -4,6 +4,7 @@ import io.quorate.base.Ancestry;
 import io.quorate.base.Ancestry.Fork;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
+import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
@@ -24,6 +25,11 @@ public final class AncestryTable {
     return rows.isEmpty() ? Ancestry.NONE : Ancestry.decode(rows.getFirst());
   }
 
+  /** The ancestry of a checkpoint. */
+  public static Ancestry read(DiskView disk) {
+    return disk.get(SystemTable.META, KEY).map(Ancestry::decode).orElse(Ancestry.NONE);
+  }
+
   /**
    * Records {@code fork}, within a batch of {@code store}, which is at its revision. If it skips
    * revisions, all before its first one are compacted, so that clients list their keys again, and
@@ -36,7 +42,7 @@ public final class AncestryTable {
         fork.revision(),
         store.revision());
     store.putTable(SystemTable.META, KEY, read(store.view()).with(fork).encode());
-    if (fork.firstRevision() > fork.revision()) {
+    if (fork.skips()) {
       RevisionTimes.stamp(store, RevisionTimes.UNKNOWN);
       RevisionTimes.stamp(store, fork.time().getEpochSecond());
       store.skipTo(fork.firstRevision());

@@ -6,6 +6,7 @@ import io.quorate.base.Bytes;
 import io.quorate.base.CodedEnum;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A change of the members, as the state machine applies it. One entry carries it together with
@@ -16,9 +17,14 @@ import java.util.List;
  * @param learnersMax the most learners at a time. The proposer decides it, so that members with
  *     different settings agree on the result
  * @param requester who must be root for the change to take effect
+ * @param fork the timeline that a forced change begins
  */
 public record MemberChange(
-    long proposalId, List<Step> steps, int learnersMax, Requester requester) {
+    long proposalId,
+    List<Step> steps,
+    int learnersMax,
+    Requester requester,
+    Optional<ForkRequest> fork) {
   /** The most learners by default, which entries do not mention. */
   public static final int LEARNERS_MAX_DEFAULT = 1;
 
@@ -27,6 +33,9 @@ public record MemberChange(
 
   /** The code of the requester, which is encoded like a step. */
   private static final int REQUESTER_CODE = 0;
+
+  /** The same for the fork. */
+  private static final int FORK_CODE = 6;
 
   /** What happens to a member; the log holds the codes, so they never change. */
   public enum Kind implements CodedEnum {
@@ -67,6 +76,11 @@ public record MemberChange(
     steps = List.copyOf(steps);
   }
 
+  /** A change within a timeline. */
+  public MemberChange(long proposalId, List<Step> steps, int learnersMax, Requester requester) {
+    this(proposalId, steps, learnersMax, requester, Optional.empty());
+  }
+
   /** A change that a member makes by itself. */
   public MemberChange(long proposalId, List<Step> steps, int learnersMax) {
     this(proposalId, steps, learnersMax, Requester.MEMBER);
@@ -82,6 +96,11 @@ public record MemberChange(
     return new MemberChange(0, List.of(new Step(Kind.KEEP_ONLY, member)));
   }
 
+  /** This change, which also begins a timeline. It needs {@code ClusterFormat.FORKS}. */
+  public MemberChange with(ForkRequest request) {
+    return new MemberChange(proposalId, steps, learnersMax, requester, Optional.of(request));
+  }
+
   /** A step that needs only the id of the member. */
   public static Step step(Kind kind, long id) {
     return new Step(kind, new ClusterMember(id, "", List.of(), List.of(), false));
@@ -90,11 +109,13 @@ public record MemberChange(
   /** Encodes this. */
   public Bytes encode() {
     ByteWriter out = new ByteWriter(128).putLong(proposalId);
+    long count = steps.size() + fork.stream().count();
     if (requester instanceof Requester.Client client) {
-      client.writeTo(out.putVarLong(1L + steps.size()).put(REQUESTER_CODE));
+      client.writeTo(out.putVarLong(1 + count).put(REQUESTER_CODE));
     } else {
-      out.putVarLong(steps.size());
+      out.putVarLong(count);
     }
+    fork.ifPresent(request -> request.writeTo(out.put(FORK_CODE)));
     for (Step step : steps) {
       out.put(step.kind().code()).putLong(step.member().id()).putBytes(step.member().encode());
     }
@@ -110,10 +131,13 @@ public record MemberChange(
     long proposal = in.getLong();
     List<Step> steps = new ArrayList<>();
     Requester requester = Requester.MEMBER;
+    Optional<ForkRequest> fork = Optional.empty();
     for (int left = in.getVarInt(); left > 0; left--) {
       int code = in.get();
       if (code == REQUESTER_CODE) {
         requester = Requester.Client.read(in);
+      } else if (code == FORK_CODE) {
+        fork = Optional.of(ForkRequest.read(in));
       } else {
         Kind kind = CodedEnum.ofCode(Kind.values(), code);
         steps.add(new Step(kind, ClusterMember.decode(in.getLong(), in.getBytes())));
@@ -121,6 +145,6 @@ public record MemberChange(
     }
     int learnersMax = in.isAtEnd() ? LEARNERS_MAX_DEFAULT : in.getVarInt();
     in.requireEnd("the change of members");
-    return new MemberChange(proposal, steps, learnersMax, requester);
+    return new MemberChange(proposal, steps, learnersMax, requester, fork);
   }
 }

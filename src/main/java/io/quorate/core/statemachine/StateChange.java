@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import io.quorate.base.Ancestry;
 import io.quorate.core.auth.AuthChange;
 import io.quorate.core.auth.AuthInfo;
 import io.quorate.core.auth.AuthState;
@@ -26,6 +27,9 @@ public sealed interface StateChange {
    * @param revision the compact revision from then on
    */
   record Compacted(long previous, long revision) implements StateChange {}
+
+  /** A timeline has begun. If it has skipped revisions, a {@link Compacted} follows. */
+  record Forked(Ancestry.Fork fork) implements StateChange {}
 
   /**
    * Users, roles or authentication have changed.

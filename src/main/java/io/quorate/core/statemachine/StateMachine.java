@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
 import io.quorate.base.Digest;
@@ -306,7 +307,19 @@ public final class StateMachine {
     }
     membership = next;
     digest.add(change.encode());
+    change.fork().ifPresent(this::fork);
     return applied(new CommandResponse.Members(store.revision(), members.all()), null);
+  }
+
+  private void fork(ForkRequest request) {
+    long compacted = store.compacted();
+    Ancestry.Fork fork = request.at(store.revision(), AncestryTable.read(store.view()));
+    AncestryTable.fork(store, fork);
+    StateChange forked = new StateChange.Forked(fork);
+    entry.changes =
+        fork.skips()
+            ? List.of(forked, new StateChange.Compacted(compacted, store.compacted()))
+            : List.of(forked);
   }
 
   private Execution accept(StateMachineCommand command) {

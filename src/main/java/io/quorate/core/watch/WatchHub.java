@@ -291,10 +291,13 @@ public final class WatchHub {
   }
 
   /**
-   * A snapshot has replaced the store; watches read the events up to its revision from its history.
+   * A snapshot has replaced the store, or a fork has skipped revisions; watches read the events up
+   * to its revision from its history. Events that were retained do not lead there.
    */
   public void onRestored(long restoredRevision, long restoredCompactRevision) {
     Check.that(restoredRevision >= revision, "restored to %d below %d", restoredRevision, revision);
+    retained.values().forEach(Runnable::run);
+    retained.clear();
     onCompacted(restoredCompactRevision);
     if (restoredRevision > revision) {
       onStored(restoredRevision);

@@ -46,9 +46,9 @@ public record NodeSettings(
    * @param members the initial members, or those of a running cluster that it joins; used only
    *     while there is no data
    * @param joins whether the cluster is running, so that the state comes from other members
-   * @param forcesNew whether this member continues the cluster alone, without a majority
+   * @param forcing whether this member continues the cluster alone, without a majority
    */
-  public record Cluster(long id, List<ClusterMember> members, boolean joins, boolean forcesNew) {
+  public record Cluster(long id, List<ClusterMember> members, boolean joins, Forcing forcing) {
     /** Copies the list. */
     public Cluster {
       members = List.copyOf(members);

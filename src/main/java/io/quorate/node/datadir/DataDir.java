@@ -1,6 +1,7 @@
 package io.quorate.node.datadir;
 
 import io.quorate.base.ClusterFormat;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.integrity.SuspectMark;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
@@ -62,6 +63,7 @@ public final class DataDir implements AutoCloseable {
   private static final String UNUSED = "unused";
   static final String RESTORED = "restored";
   private static final String FORCE_NEW = "force-new";
+  private static final String AFTER_REPAIR = "repair\n";
   private static final int LOCK_LINES = 2;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final int POLLS_PER_LINE = 100;
@@ -208,11 +210,25 @@ public final class DataDir implements AutoCloseable {
     return Files.exists(member().resolve(FORCE_NEW));
   }
 
+  /** Which tool has asked for {@link #forcesNew}, if any. */
+  public Forcing forcing() throws IOException {
+    if (!forcesNew()) {
+      return Forcing.NONE;
+    }
+    String reason = Files.readString(member().resolve(FORCE_NEW), StandardCharsets.ISO_8859_1);
+    return reason.equals(AFTER_REPAIR) ? Forcing.REPAIR : Forcing.COMMAND;
+  }
+
   /** Makes the next start continue the cluster alone, durably; returns the file that says so. */
   public Path requestForceNew() throws IOException {
     Path file = member().resolve(FORCE_NEW);
     DurableFile.replace(file, new byte[0]);
     return file;
+  }
+
+  /** The same for a sole member whose log is about to be cut. */
+  public void requestForkAfterRepair() throws IOException {
+    DurableFile.replace(member().resolve(FORCE_NEW), AFTER_REPAIR.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Ends {@link #forcesNew}, durably. Any thread. */

@@ -3,6 +3,7 @@ package io.quorate.node.integrity;
 import io.quorate.base.Incarnation;
 import io.quorate.base.Membership;
 import io.quorate.core.statemachine.ClusterMember;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.members.ClusterMembers;
 import io.quorate.node.store.InitialStore;
@@ -122,7 +123,7 @@ public record OpenedStore(LmdbStore disk, @Nullable Quarantine quarantine, boole
 
   /** Whether no other member could lead, and send a snapshot. */
   private static boolean isAlone(NodeSettings settings) throws IOException {
-    if (settings.cluster().forcesNew()) {
+    if (settings.cluster().forcing() != Forcing.NONE) {
       return true;
     }
     long self = settings.self().id();

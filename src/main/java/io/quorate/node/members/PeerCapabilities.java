@@ -86,7 +86,7 @@ public final class PeerCapabilities {
       MemberThreads threads,
       UnaryOperator<ClusterFormat> store,
       boolean compresses) {
-    this.agreed = compresses ? ClusterFormat.LATEST : ClusterFormat.PIECES;
+    this.agreed = compresses ? ClusterFormat.COMPRESSION : ClusterFormat.PIECES;
     this.store = store;
     this.threads = threads;
     this.state = state;

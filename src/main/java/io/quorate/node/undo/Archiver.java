@@ -1,9 +1,11 @@
 package io.quorate.node.undo;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Heap;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.Revision;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.undo.Evictions;
 import io.quorate.core.undo.Harvest;
 import io.quorate.core.undo.Retired;
@@ -91,6 +93,7 @@ final class Archiver {
     Evictions evicted = new Evictions();
     Harvest harvest;
     Shrinkage shrinkage;
+    Revision to;
     try (DiskView view = store.openView()) {
       from = Collections.max(List.of(from, MetaRows.firstIntact(view)));
       harvest =
@@ -105,8 +108,9 @@ final class Archiver {
                 return current.admit(row, evicted);
               });
       shrinkage = Shrinkage.between(view, from, harvest.to(), onProgress);
+      to = pastSkipped(harvest.to(), AncestryTable.read(view), last);
     }
-    if (harvest.to().equals(from)) {
+    if (to.equals(from)) {
       skipTo(current.last());
       return current.last();
     }
@@ -114,15 +118,31 @@ final class Archiver {
         harvest.entries().stream()
             .map(entry -> current.reencrypted().erases(entry) ? entry.erased() : entry)
             .toList();
-    UndoSegment.Span span = span(from, harvest.to(), shrinkage).withEvicted(evicted.byPrefix());
+    UndoSegment.Span span = span(from, to, shrinkage).withEvicted(evicted.byPrefix());
     UndoFile file = directory.append(span, entries, now);
     // The values are in memory now, so that a defragmentation need not read them again.
     if (entries.stream().noneMatch(SecretErasure::mayBeSecret)) {
       directory.markCleared(file);
     }
-    position = harvest.to();
+    position = to;
     plan = position.main() > current.last() ? null : current;
     return position.main() - 1;
+  }
+
+  /**
+   * The next write that may exist, from {@code next} on. Revisions that a fork up to {@code last}
+   * has skipped retired nothing, so they leave no gap. A restored store has no earlier history.
+   */
+  private static Revision pastSkipped(Revision next, Ancestry ancestry, long last) {
+    Revision past = next;
+    for (Ancestry.Fork fork : ancestry.forks()) {
+      if (fork.cause() != Ancestry.Cause.RESTORE
+          && fork.firstRevision() <= last
+          && past.equals(Revision.firstOf(fork.revision() + 1))) {
+        past = Revision.firstOf(fork.firstRevision() + 1);
+      }
+    }
+    return past;
   }
 
   private CopyPlan planFrom(Revision from, long last) throws IOException {

@@ -73,7 +73,7 @@ public final class WatchFeed {
     actor.tell(new WatchActor.Compacted(revision));
   }
 
-  /** A snapshot has replaced the store. */
+  /** A snapshot has replaced the store, or a fork has skipped revisions. */
   public void restored(long revision, long compacted) {
     actor.tell(new WatchActor.Restored(revision, compacted));
   }

@@ -280,6 +280,11 @@ public final class MemberFiles implements AutoCloseable {
     return dir.requestForceNew();
   }
 
+  /** Makes the next start of a sole member begin a timeline, above all lost revisions. */
+  void requestForkAfterRepair() throws IOException {
+    dir.requestForkAfterRepair();
+  }
+
   @Override
   public void close() {
     dir.close();

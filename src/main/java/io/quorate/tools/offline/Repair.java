@@ -119,6 +119,10 @@ public final class Repair {
       throw cannot(damage.getMessage() + "; the store is damaged, too: restore a snapshot");
     }
     setsAside = true;
+    // First, since nothing tells afterwards that writes were lost.
+    plan(
+        "skip revisions at the next start, so that those of lost writes are not used again",
+        files::requestForkAfterRepair);
     LogTruncation cut = LogTruncation.at(damage);
     long applied = store.meta().appliedIndex();
     long last = lastIndexAfter(cut, applied);

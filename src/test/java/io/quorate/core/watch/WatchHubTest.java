@@ -503,6 +503,19 @@ class WatchHubTest {
   }
 
   @Test
+  void skippedRevisionsEndAWatchWhoseEventsWereRetained() {
+    open();
+    watch(key("a"), 4);
+    history.change("a");
+    hub.onStored(2, () -> {});
+    watch(key("a"), 2);
+    out.take();
+    hub.onRestored(100, 100);
+    assertThat(hub.nextRead()).isNull();
+    assertThat(out.take()).hasSize(2).allMatch(line -> line.startsWith("compacted"));
+  }
+
+  @Test
   void aClosedStreamLeavesNothing() {
     open();
     watch(key("a"), 0);

@@ -114,7 +114,8 @@ public final class SimModel {
   public List<KeyValue> pairs(String prefix) {
     ByteString first = ByteString.copyFromUtf8(prefix);
     ByteString end = first.concat(ByteString.copyFrom(new byte[] {-1}));
-    Message request = RangeRequest.newBuilder().setKey(first).setRangeEnd(end).build();
+    Message request =
+        RangeRequest.newBuilder().setKey(first.isEmpty() ? ZERO : first).setRangeEnd(end).build();
     return ((RangeResponse) ask(new Call(Call.Method.RANGE, request))).getKvsList();
   }
 

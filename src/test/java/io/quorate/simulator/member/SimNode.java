@@ -26,6 +26,7 @@ import io.quorate.net.tls.TlsContext;
 import io.quorate.node.LoginListener;
 import io.quorate.node.Node;
 import io.quorate.node.NodeProbe;
+import io.quorate.node.config.Forcing;
 import io.quorate.node.config.NodeSettings;
 import io.quorate.node.config.UndoSettings;
 import io.quorate.node.raft.RaftStatus;
@@ -107,7 +108,7 @@ public final class SimNode extends SimMachine {
     if (!joins && world.swarm().workload == Workload.API) {
       disk.bootstrapWithUsers(members);
     }
-    start(false);
+    start();
   }
 
   /** The member {@code id} as an operator names it. */
@@ -156,14 +157,18 @@ public final class SimNode extends SimMachine {
     return auth.isEnabled() ? new AuthInfo(User.ROOT, auth.revision()) : null;
   }
 
-  /** Starts the process from its disk; {@code forcesNew} is {@code --force-new-cluster}. */
-  public void start(boolean forcesNew) {
+  /** Starts the process from its disk. */
+  public void start() {
+    start(Forcing.NONE);
+  }
+
+  public void start(Forcing forcing) {
     // The IDs of proposals, which the model takes to be unique, begin with the time of the start.
     clockErrorMillis = 0;
     SimProcess started =
         new SimProcess(this, world.swarm().limits(world.random()), this::unixMillis);
     process = started;
-    NodeSettings settings = settings(forcesNew);
+    NodeSettings settings = settings(forcing);
     Node.Listeners listeners = new Node.Listeners(new Observer(), LoginListener.NONE);
     node = assertDoesNotThrow(() -> startNode(settings, listeners));
     disk.isDamaged &= !node.readiness().isQuarantined();
@@ -234,11 +239,11 @@ public final class SimNode extends SimMachine {
     world.stats().count(isExact ? SimFault.EXACT_UNDO : SimFault.INEXACT_UNDO);
   }
 
-  private NodeSettings settings(boolean forcesNew) {
+  private NodeSettings settings(Forcing forcing) {
     SwarmConfig swarm = world.swarm();
     int priority = swarm.workload == Workload.SITES ? world.random().nextInt(PRIORITY_MAX + 1) : 0;
     return new NodeSettings(
-        new NodeSettings.Cluster(CLUSTER, members, joins, forcesNew),
+        new NodeSettings.Cluster(CLUSTER, members, joins, forcing),
         new ClusterMember(id, "m" + id, List.of(SimPeers.url(id)), List.of("http://c" + id), false),
         disk.exportedLog,
         disk.store,

@@ -2,10 +2,12 @@ package io.quorate.tools.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.client.Client;
 import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.Revision;
 import io.quorate.core.raft.LogEntry;
 import io.quorate.core.statemachine.CommandCodec;
 import io.quorate.core.statemachine.StateMachine;
@@ -20,6 +22,8 @@ import io.quorate.storage.journal.FileJournal;
 import io.quorate.storage.journal.LogTails;
 import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
+import io.quorate.storage.lmdb.Tampering;
+import io.quorate.testkit.Stages;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -213,10 +217,16 @@ class OfflineToolsTest extends UtlFixture {
     assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
     assertThat(out.toString())
         .matches(
-            "truncate the log at offset \\d+ of .*: all writes after entry \\d+ are lost\ndone\n");
-    try (TestMember member = start("default")) {
+            "skip revisions .*\ntruncate the log at offset \\d+ of .*: all writes after entry \\d+"
+                + " are lost\ndone\n");
+    try (TestMember member = start("default");
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
       assertThat(get(member, "a")).contains("value");
       assertThat(get(member, "b")).isEmpty();
+      assertThat(Ancestry.decode(Stages.get(client.maintenance().ancestry())).forks())
+          .singleElement()
+          .matches(fork -> fork.cause() == Ancestry.Cause.REPAIR && fork.revision() == 2)
+          .matches(fork -> fork.firstRevision() == Ancestry.firstRevisionAt(fork.time()));
     }
   }
 
@@ -266,7 +276,7 @@ class OfflineToolsTest extends UtlFixture {
     assertThat(err.toString()).contains("journal is corrupt: " + segment() + " at offset ");
     assertThat(run("repair", "--dry-run", data)).as(err.toString()).isZero();
     String steps = out.toString();
-    assertThat(steps).startsWith("start a new log after entry ").endsWith(" are lost\n");
+    assertThat(steps).contains("\nstart a new log after entry ").endsWith(" are lost\n");
     assertThat(run("verify", data)).as("nothing has changed").isEqualTo(1);
     prints(steps + "done\n", "repair", data);
     prints("nothing is damaged\n", "repair", data);
@@ -284,7 +294,7 @@ class OfflineToolsTest extends UtlFixture {
     }
     Files.delete(segment());
     assertThat(run("repair", dir.toString())).as(err.toString()).isZero();
-    assertThat(out.toString()).startsWith("start a new log after entry ");
+    assertThat(out.toString()).contains("\nstart a new log after entry ");
     prints("nothing is damaged\n", "repair", dir.toString());
   }
 
@@ -343,6 +353,32 @@ class OfflineToolsTest extends UtlFixture {
         data);
     try (TestMember member = start("m1")) {
       assertThat(get(member, "small/100")).isNotEmpty();
+    }
+  }
+
+  @Test
+  @Tag("tools")
+  void forcesAMemberWhoseQuarantinedStoreHasADamagedRow(@TempDir Path other) throws Exception {
+    Path snapshot = SnapshotFixtures.save(other.resolve("store"), other.resolve("s.db"));
+    assertThat(run("snapshot", "restore", snapshot.toString(), "--data-dir=" + dir)).isZero();
+    long damaged;
+    try (TestMember member = start("default");
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      damaged = Stages.get(client.put("damaged", "value")).revision();
+      put(member, "a");
+      Stages.get(client.maintenance().defragment());
+    }
+    Tampering.damageRevision(dir.resolve("member/store"), Revision.firstOf(damaged));
+    ReleasedData.BEFF47E1.unzip("quarantined.zip", other);
+    Files.copy(other.resolve("member/store/quarantine"), dir.resolve("member/store/quarantine"));
+    assertThat(run("repair", dir.toString())).isOne();
+    assertThat(err.toString()).contains("to read the intact rows");
+    assertThat(run("force-new-cluster", dir.toString())).as(err.toString()).isZero();
+    try (TestMember member = start("default");
+        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+      assertThat(get(member, "a")).contains("value");
+      assertThat(Ancestry.decode(Stages.get(client.maintenance().ancestry())).forks().getLast())
+          .matches(fork -> fork.revision() == damaged + 1 && fork.skips());
     }
   }
 

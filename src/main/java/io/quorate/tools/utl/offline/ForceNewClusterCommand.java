@@ -21,7 +21,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Makes a stopped member the only member of its cluster, after the loss of a majority.",
       "The member removes all others at its next start, as with --force-new-cluster, but only",
-      "once. It keeps its data. Writes that reached only the lost members are gone.",
+      "once. It keeps its data. Writes that reached only the lost members are gone. It skips",
+      "their revisions, and marks the history as compacted, so that clients list their keys again.",
       ""
     })
 public final class ForceNewClusterCommand implements Callable<Integer> {
