@@ -197,6 +197,11 @@ public final class SnapshotRestore {
             store,
             initialMembers.stream().map(MemberIdentity.InitialMember::toMember).toList(),
             (revision, ancestry) -> fork(digest, revision, ancestry));
+    // A compaction would stop at the damage, or crash the process.
+    if (source.pages() != StoreSource.Pages.UNCHECKED) {
+      RestoredStore.eraseCompacted(
+          store, source.pages() == StoreSource.Pages.COPIED, bytes -> progress.copied(bytes, 0));
+    }
     MemberIdentity identity =
         new MemberIdentity(fork.cluster(), self.id(), request.cluster().name());
     IdentityFile.write(member, new DataDir.Owner(identity, initialMembers), ClusterFormat.MINIMUM);

@@ -126,6 +126,11 @@ public record SnapshotSource(Path path, boolean skipHashCheck, boolean skipRowCh
     }
 
     @Override
+    public Pages pages() {
+      return skipRowCheck ? Pages.UNCHECKED : Pages.COPIED;
+    }
+
+    @Override
     public void close() throws IOException {
       file.close();
     }

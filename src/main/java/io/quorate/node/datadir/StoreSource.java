@@ -12,6 +12,16 @@ public interface StoreSource {
     void copied(long bytes, long total);
   }
 
+  /** Where the pages of a written store come from. */
+  enum Pages {
+    /** They were built from rows, and hold nothing else. */
+    BUILT,
+    /** They were copied, with whatever a compaction has left in their free space. */
+    COPIED,
+    /** They were copied for a salvage, and may be damaged. */
+    UNCHECKED
+  }
+
   /** An open source. */
   interface Opened extends AutoCloseable {
     /**
@@ -22,6 +32,11 @@ public interface StoreSource {
      * @throws IOException if the store cannot be written
      */
     Bytes writeTo(Path dir, Progress progress) throws IOException;
+
+    /** Those of the store that {@link #writeTo} has written. */
+    default Pages pages() {
+      return Pages.COPIED;
+    }
 
     @Override
     void close() throws IOException;

@@ -23,14 +23,20 @@ import java.util.zip.ZipFile;
  * A snapshot in a file of gzip, or as the only file of a zip archive, as k3s writes it. Its pages
  * are read in any order, so it is unpacked first: into the new store's directory, which only the
  * owner can read, and which a failure removes. The digest is that of the unpacked file.
- *
- * @param snapshot the compressed file
- * @param compression {@code GZIP} or {@code ZIP}
  */
-record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
-    implements StoreSource.Opened {
+final class CompressedSnapshot implements StoreSource.Opened {
   private static final String UNPACKED = "unpacked.db";
   private static final int BUFFER_BYTES = 1 << 16;
+
+  private final AnySnapshot snapshot;
+  private final Compression compression;
+  private StoreSource.Pages pages = StoreSource.Pages.COPIED;
+
+  /** The content of {@code snapshot}, whose {@code compression} is {@code GZIP} or {@code ZIP}. */
+  CompressedSnapshot(AnySnapshot snapshot, Compression compression) {
+    this.snapshot = snapshot;
+    this.compression = compression;
+  }
 
   @Override
   public Bytes writeTo(Path dir, StoreSource.Progress progress) throws IOException {
@@ -39,6 +45,7 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
     try {
       unpack(unpacked, progress);
       try (StoreSource.Opened plain = snapshot.plain(unpacked).open(progress)) {
+        pages = plain.pages();
         return plain.writeTo(dir, progress);
       }
     } catch (ZipException | EOFException e) {
@@ -52,6 +59,11 @@ record CompressedSnapshot(AnySnapshot snapshot, Compression compression)
       Files.deleteIfExists(unpacked);
       unnamed.ifPresent(UnnamedFile::close);
     }
+  }
+
+  @Override
+  public StoreSource.Pages pages() {
+    return pages;
   }
 
   private void unpack(Path to, StoreSource.Progress progress) throws IOException {

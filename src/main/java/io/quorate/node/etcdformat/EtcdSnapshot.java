@@ -53,6 +53,11 @@ public record EtcdSnapshot(Path path, boolean skipHashCheck) implements StoreSou
     }
 
     @Override
+    public Pages pages() {
+      return Pages.BUILT;
+    }
+
+    @Override
     public void close() throws IOException {
       store.close();
       file.close();

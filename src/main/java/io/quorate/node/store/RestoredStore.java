@@ -10,12 +10,17 @@ import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.statemachine.ClusterMember;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.core.statemachine.StoreMeta;
+import io.quorate.platform.files.DiskFullException;
+import io.quorate.platform.files.Volume;
 import io.quorate.storage.journal.RaftRecovery;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.storage.lmdb.StoreCopy;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.function.LongConsumer;
 
 /**
  * The store of a member of a new cluster that starts from a snapshot.
@@ -30,6 +35,9 @@ import java.util.Collection;
 public final class RestoredStore {
   /** The term of the entry at {@link RaftRecovery#BOOTSTRAP_INDEX} after a restore. */
   static final long BOOTSTRAP_TERM = InitialStore.BOOTSTRAP_TERM + 1;
+
+  /** The rows that one step of a compaction removes; no client waits yet. */
+  private static final int COMPACTION_ROWS_MAX = 50_000;
 
   private RestoredStore() {}
 
@@ -74,6 +82,52 @@ public final class RestoredStore {
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
       write(disk, storeOf(disk), members, Math.max(BOOTSTRAP_TERM, term), incarnation);
     }
+  }
+
+  /**
+   * Removes every compacted value from the store in {@code dir}, and from the bytes of its file. A
+   * member would copy such values to its undo history, although the former cluster may have erased
+   * them. If the file may hold any, it is replaced by a copy, which needs room beside it. Blocks.
+   *
+   * @param hasOldPages whether the file is a copy of one that a member has written
+   * @param progress gets the bytes that are removed so far, and then those that are copied
+   */
+  public static void eraseCompacted(Path dir, boolean hasOldPages, LongConsumer progress)
+      throws IOException {
+    try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
+      boolean hasRemnants = hasOldPages && disk.compactionProgress().hasBegun();
+      long at = storeOf(disk).compacted();
+      long before = disk.diskBytes();
+      while (disk.compactionProgress().finished() < at) {
+        hasRemnants |= disk.compact(at, COMPACTION_ROWS_MAX).removed() > 0;
+        report(progress, before - disk.diskBytes());
+      }
+      if (hasRemnants) {
+        defragment(dir, disk, progress);
+      }
+    } catch (DiskFullException e) {
+      throw e.getCause();
+    }
+  }
+
+  private static void defragment(Path dir, LmdbStore disk, LongConsumer progress)
+      throws IOException {
+    // The message names the room that the next attempt needs in all.
+    Volume.of(dir).checkRoom(disk.fileBytes() + disk.copyBytes(), disk.fileBytes());
+    StoreCopy copy = disk.beginDefragmentation();
+    try (copy) {
+      while (copy.next()) {
+        report(progress, copy.fileBytes());
+      }
+    }
+    disk.finishDefragmentation(copy.dir());
+  }
+
+  private static void report(LongConsumer progress, long bytes) throws InterruptedIOException {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new InterruptedIOException("interrupted");
+    }
+    progress.accept(bytes);
   }
 
   private static KvStore storeOf(LmdbStore disk) throws BadSnapshotException {

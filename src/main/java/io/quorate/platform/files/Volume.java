@@ -77,8 +77,13 @@ public record Volume(long totalBytes, long freeBytes) {
 
   /** Refuses work that will write {@code bytes} if they do not fit, and says how much is needed. */
   public void checkRoom(long bytes) throws TooSmallException {
-    if (bytes > freeBytes) {
-      throw new TooSmallException(bytes, freeBytes);
+    checkRoom(bytes, 0);
+  }
+
+  /** The same for work that has already written some of its {@code bytes}. */
+  public void checkRoom(long bytes, long writtenBytes) throws TooSmallException {
+    if (bytes - writtenBytes > freeBytes) {
+      throw new TooSmallException(bytes, freeBytes + writtenBytes);
     }
   }
 

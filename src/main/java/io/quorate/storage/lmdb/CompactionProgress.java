@@ -25,6 +25,11 @@ public record CompactionProgress(long finished, Revision cursor) {
     return new CompactionProgress(in.getLong(), new Revision(in.getLong(), in.getInt()));
   }
 
+  /** Whether a compaction may have removed rows. */
+  public boolean hasBegun() {
+    return !equals(NONE);
+  }
+
   /** This progress, from the beginning of the cursor's transaction on. */
   CompactionProgress rewound() {
     return new CompactionProgress(finished, Revision.firstOf(cursor.main()));

@@ -181,6 +181,11 @@ public final class StoreCopy implements AutoCloseable {
     return dir();
   }
 
+  /** The size of the copy so far, in bytes. */
+  public long fileBytes() {
+    return target.fileBytes();
+  }
+
   /** The directory of the copy. */
   public Path dir() {
     return target.dir();

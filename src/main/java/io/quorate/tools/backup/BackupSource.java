@@ -136,6 +136,11 @@ public final class BackupSource implements StoreSource {
     }
 
     @Override
+    public Pages pages() {
+      return base.skipRowCheck() ? Pages.UNCHECKED : Pages.COPIED;
+    }
+
+    @Override
     public void close() {
       // Nothing is open between calls.
     }

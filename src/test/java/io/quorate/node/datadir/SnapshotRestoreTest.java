@@ -208,7 +208,7 @@ class SnapshotRestoreTest {
         DiskView view = store.openView()) {
       assertThat(store.meta().revision()).isEqualTo(SnapshotFixtures.REVISION + 1_000_000);
       assertThat(store.meta().compacted()).isEqualTo(SnapshotFixtures.REVISION + 1_000_000);
-      assertThat(DiskRows.of(view)).hasSize((int) SnapshotFixtures.REVISION - 1);
+      assertThat(DiskRows.of(view)).hasSize((int) SnapshotFixtures.KEYS);
     }
     refused(request(file, "b", Long.MAX_VALUE), "--bump-revision is .*, beyond the last revision");
   }

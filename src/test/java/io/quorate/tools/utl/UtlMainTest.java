@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.node.etcdformat.bbolt.EtcdFiles;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.TestMember;
+import io.quorate.storage.lmdb.LmdbStore;
 import io.quorate.storage.lmdb.SnapshotFixtures;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
@@ -143,7 +144,7 @@ class UtlMainTest extends UtlFixture {
                 "--bump-revision=1000",
                 "--mark-compacted"))
         .isZero();
-    Path store = dir.resolve("data/member/store/gen-1/data.mdb");
+    Path store = LmdbStore.file(dir.resolve("data/member/store"));
     Path bare = Files.copy(store, dir.resolve("bare.db"));
     assertThat(run("snapshot", "status", bare.toString())).isZero();
     assertThat(out.toString()).matches("[0-9a-f]+, 1007, 3, [0-9]+ kB, 3.7.0\n");
