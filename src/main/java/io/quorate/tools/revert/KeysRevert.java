@@ -21,8 +21,7 @@ final class KeysRevert implements Revert.Method {
   KeysRevert(Revert revert, Selection.Part part) {
     this.revert = revert;
     this.part = part;
-    this.plan =
-        new RevertPlan(revert.cluster.client(), part.past(), revert.previewed, revert.isExact);
+    this.plan = new RevertPlan(revert, part.past(), revert.previewed, revert.isExact);
   }
 
   /** The Kubernetes object that {@code step} writes. */
@@ -68,8 +67,7 @@ final class KeysRevert implements Revert.Method {
       KeyState now = revert.cluster.present(part.intervals().get(0));
       Consumer<Step> check = step -> object(step).ifPresent(it -> revert.addMissing(step.key()));
 
-      new RevertPlan(revert.cluster.client(), part.past(), now, false)
-          .forEach(part.intervals(), check);
+      new RevertPlan(revert, part.past(), now, false).forEach(part.intervals(), check);
     }
   }
 }

@@ -65,6 +65,7 @@ final class ObjectsRevert implements Revert.Method {
 
   // Found by the preview.
   private final Set<Bytes> wanted = new HashSet<>();
+  private final Set<Bytes> heldBack = new HashSet<>();
 
   // Found while writing.
   private final Set<Bytes> mayExpire = new HashSet<>();
@@ -76,7 +77,7 @@ final class ObjectsRevert implements Revert.Method {
     this.root = part.root().orElseThrow();
     this.past = part.past();
     this.intervals = part.intervals();
-    this.plan = new RevertPlan(revert.cluster.client(), past, revert.previewed, revert.isExact);
+    this.plan = new RevertPlan(revert, past, revert.previewed, revert.isExact);
     intervals.forEach(it -> past.forEach(it, Range.Parts.ALL, kv -> load(it, kv)));
   }
 
@@ -131,8 +132,8 @@ final class ObjectsRevert implements Revert.Method {
         && DeletionStart.isMarked(present)
         && (isIn(item, Container::isTerminating)
             || present.uid().equals(fields(step.past()).uid()))) {
-      return step.as(
-          step.past().orElseThrow().version() == KeyState.LOST ? Step.Kind.LOST : Step.Kind.REVIVE);
+      boolean isLost = step.past().orElseThrow().version() == KeyState.LOST;
+      return revert.checkEncryption(step.as(isLost ? Step.Kind.LOST : Step.Kind.REVIVE));
     }
     return step;
   }
@@ -148,6 +149,8 @@ final class ObjectsRevert implements Revert.Method {
             "this deletes the namespace without its finalizers, and leaves behind what"
                 + " controllers have written since; use kubectl delete namespace instead");
       }
+    } else if (step.kind() == Step.Kind.RETIRED) {
+      heldBack.add(item.key());
     } else if (step.kind().writes() && step.past().isPresent()) {
       wanted.add(item.key());
       revert.kinds.merge(item.kind(), 1L, Long::sum);
@@ -167,6 +170,7 @@ final class ObjectsRevert implements Revert.Method {
     objects.all().stream()
         .filter(item -> objects.fate(item) != Fate.LEFT_OUT && isIn(item, Container::isTerminating))
         .forEach(item -> wanted.add(item.key()));
+    wanted.removeAll(heldBack);
     String mix =
         revert.isExact
             ? "the former objects replace the new ones"
@@ -278,8 +282,7 @@ final class ObjectsRevert implements Revert.Method {
   }
 
   private void repair(Set<Bytes> keys, Consumer<Step> outcomes) {
-    writer.run(
-        () -> add(new RevertPlan(revert.cluster.client(), past, present(), true), keys), outcomes);
+    writer.run(() -> add(new RevertPlan(revert, past, present(), true), keys), outcomes);
   }
 
   /** Adds the steps for {@code keys}, stage by stage. */

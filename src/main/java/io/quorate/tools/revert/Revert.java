@@ -1,6 +1,8 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Encryption;
+import io.quorate.base.GoText;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
 import io.quorate.tools.inspect.BadPointException;
@@ -75,6 +77,9 @@ public final class Revert {
   private final List<Method> methods = new ArrayList<>();
   private final List<String> lostKeys = new ArrayList<>();
   private final Tally planned = new Tally();
+  private final EncryptionCheck encryption;
+  private boolean checksEncryption = true;
+  private String firstRetired = "";
   private boolean hasLeases;
   private long recreated;
   private long undecoded;
@@ -90,9 +95,25 @@ public final class Revert {
     this.previewed = previewed;
     this.isExact = isExact;
     this.writer = new RevertWriter(cluster.client(), previewed.revision());
+    // Keys may have been rotated since an earlier preview.
+    KeyState live = cluster.present(selection.scope().keys());
+    this.encryption = new EncryptionCheck(selection, live, warnings::add);
     for (Selection.Part it : selection.parts()) {
       methods.add(it.root().isPresent() ? new ObjectsRevert(this, it) : new KeysRevert(this, it));
     }
+  }
+
+  /** Also writes the objects whose encryption seems retired. Call it before the preview. */
+  public void skipEncryptionCheck() {
+    checksEncryption = false;
+  }
+
+  /** Holds back a step that would write an object which kube-apiserver may not decrypt. */
+  Step checkEncryption(Step step) {
+    boolean isChecked = checksEncryption && step.kind().writes();
+    return isChecked && step.past().filter(encryption::isRetired).isPresent()
+        ? step.as(Step.Kind.RETIRED)
+        : step;
   }
 
   /** Passes a step for each key that differs to {@code steps}, and writes nothing. */
@@ -134,6 +155,13 @@ public final class Revert {
   private void plan(Step step) {
     if (planned.add(step) <= LOST_NAMED_MAX && step.kind() == Step.Kind.LOST) {
       lostKeys.add(Values.line(step.key()));
+    }
+    if (step.kind() == Step.Kind.RETIRED && firstRetired.isEmpty()) {
+      String how =
+          Encryption.of(step.past().orElseThrow().value())
+              .map(it -> it.provider() + " key " + GoText.quote(it.key()))
+              .orElse("not encrypted");
+      firstRetired = "%s (%s)".formatted(Values.line(step.key()), how);
     }
     if (step.kind() == Step.Kind.CHANGED
         && isRecreated(step.past().orElseThrow(), step.present().orElseThrow())) {
@@ -199,6 +227,13 @@ public final class Revert {
     if (recreated > 0) {
       losses.add(
           "keys that were created again (%d) are replaced only with --exact".formatted(recreated));
+    }
+    if (!firstRetired.isEmpty()) {
+      losses.add(
+          ("%d objects, such as %s, are held back, because the live objects are encrypted"
+                  + " differently; if kube-apiserver can still read them, run"
+                  + " \"quorate ctl revert\" with --skip-encryption-check")
+              .formatted(planned.counts().get(Step.Kind.RETIRED), firstRetired));
     }
     long lost = planned.counts().getOrDefault(Step.Kind.LOST, 0L);
     if (lost > 0) {

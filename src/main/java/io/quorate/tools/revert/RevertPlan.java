@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** The differences between two states, which it reads again each time. For one thread. */
@@ -23,9 +24,22 @@ final class RevertPlan {
   private final KeyState past;
   private final KeyState present;
   private final boolean isExact;
+  private final UnaryOperator<Step> check;
   private final Map<Long, Boolean> livingLeases = new HashMap<>();
 
+  /** The differences, whether or not a revert may write them. */
   RevertPlan(Client client, KeyState past, KeyState present, boolean isExact) {
+    this(client, past, present, isExact, step -> step);
+  }
+
+  /** The steps of {@code revert}. */
+  RevertPlan(Revert revert, KeyState past, KeyState present, boolean isExact) {
+    this(revert.cluster.client(), past, present, isExact, revert::checkEncryption);
+  }
+
+  private RevertPlan(
+      Client client, KeyState past, KeyState present, boolean isExact, UnaryOperator<Step> check) {
+    this.check = check;
     this.client = client;
     this.past = past;
     this.present = present;
@@ -72,7 +86,8 @@ final class RevertPlan {
         now.filter(kv -> kv.version() != KeyState.LOST)
             .filter(kv -> kv.lease() == then.lease() && kv.value().equals(then.value()));
     if (then.version() == KeyState.LOST || same.isEmpty()) {
-      steps.accept(new Step(kindOf(then, now.isPresent()), then.key(), Optional.of(then), now));
+      Step step = new Step(kindOf(then, now.isPresent()), then.key(), Optional.of(then), now);
+      steps.accept(check.apply(step));
     }
   }
 

@@ -23,6 +23,7 @@ public record Step(Kind kind, Bytes key, Optional<KeyValue> past, Optional<KeyVa
     LOCK("leave", "key of a lock"),
     LEFT_OUT("leave", "to Kubernetes"),
     LOST("skip", "not kept"),
+    RETIRED("skip", "key retired"),
     /** Found while writing, as is the next. */
     CONFLICT("skip", "written since the preview"),
     TOO_LARGE("skip", "too large for a transaction");

@@ -62,6 +62,8 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
     words.addAll(given(List.of(BackupFlags.TARGET)));
     words.addAll(given(BackupFlags.OTHERS));
     words.addAll(given(List.of(RevertCommand.SETTLE)));
+    String skip = RevertCommand.SKIP_ENCRYPTION_CHECK.name();
+    words.addAll(flags.isSet(skip) ? List.of("--" + skip) : List.of());
     words.addAll(flags.isSet("exact") ? List.of("--exact", "--yes") : List.of("--yes"));
     return line(words);
   }

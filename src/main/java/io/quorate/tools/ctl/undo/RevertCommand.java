@@ -38,6 +38,9 @@ public final class RevertCommand {
       Flag.duration(
           "settle", Revert.SETTLE.toSeconds() + "s", "how long Kubernetes objects must stay");
 
+  static final Flag SKIP_ENCRYPTION_CHECK =
+      Flag.isSet("skip-encryption-check", "also write objects whose encryption no live object has");
+
   private static final List<Flag> FLAGS =
       List.of(
           DeletionList.ALL,
@@ -52,6 +55,7 @@ public final class RevertCommand {
           Flag.number("rev", "revision to go back to; by default, the latest deletion is undone"),
           SETTLE,
           DeletionList.SINCE,
+          SKIP_ENCRYPTION_CHECK,
           RevisionFlags.TIME,
           Flag.number("unchanged-since", "write only keys that are as they were at this revision"),
           DeletionList.UNTIL,
@@ -251,6 +255,9 @@ public final class RevertCommand {
   private void revert(
       ClusterTimeline cluster, Selection past, KeyState present, List<String> point) {
     Revert revert = new Revert(cluster, past, present, flags.isSet("exact"));
+    if (flags.isSet(SKIP_ENCRYPTION_CHECK.name())) {
+      revert.skipEncryptionCheck();
+    }
     Revert.Preview preview = revert.preview(output::planned);
     long writes = output.endPreview(past.revision(), present.revision(), preview);
     if (flags.isGiven("expect-writes")) {
