@@ -44,7 +44,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -63,11 +62,11 @@ import java.util.stream.Stream;
  * successor. Summaries from ranges have no value size (-1), and from etcd 3.7 no lease either.
  */
 public final class Inspector {
-  /** How long a member may take to say how far its history reaches. */
-  private static final Duration CHOICE_MAX = Duration.ofSeconds(3);
-
-  private static final Comparator<Coverage> LONGEST =
-      Comparator.comparingLong(Coverage::getFirstRevision).thenComparingInt(Coverage::getGapsCount);
+  /** The longest history first, and a busy member last. */
+  private static final Comparator<RevisionAtResponse> LONGEST =
+      Comparator.comparing((RevisionAtResponse it) -> !it.hasReach())
+          .thenComparingLong(it -> it.getReach().getFirstRevision())
+          .thenComparingInt(it -> it.getReach().getGapsCount());
 
   /** The longest history first; never empty. */
   private volatile List<Calls> members;
@@ -95,25 +94,29 @@ public final class Inspector {
    * @param members channels to single members, which are needed only after a compaction
    */
   public Inspector withUndo(Supplier<List<GrpcChannel>> members) {
+    return withUndo(members, Duration.ZERO);
+  }
+
+  /** The same; a request that times out at a busy member is repeated for {@code busyMax}. */
+  public Inspector withUndo(Supplier<List<GrpcChannel>> members, Duration busyMax) {
+    return among(() -> members.get().stream().map(Calls::on).toList(), busyMax);
+  }
+
+  Inspector among(Supplier<List<Calls>> members, Duration busyMax) {
     Calls any = this.members.get(0);
-    RevisionAtRequest.Builder request = RevisionAtRequest.newBuilder();
     RevisionAtResponse own =
         callOr(
             any,
             RpcMethods.REVISION_AT,
-            request.build(),
+            RevisionAtRequest.getDefaultInstance(),
             etcd -> RevisionAtResponse.getDefaultInstance());
-    Map<GrpcChannel, CompletableFuture<RevisionAtResponse>> answers = new LinkedHashMap<>();
-    for (GrpcChannel member :
-        own.getCompactRevision() > 0 ? members.get() : List.<GrpcChannel>of()) {
-      answers.put(
-          member,
-          member
-              .call(RpcMethods.REVISION_AT, request.setWithUndo(true).build(), answer -> answer)
-              .exceptionally(failure -> own)
-              .completeOnTimeout(own, CHOICE_MAX.toMillis(), TimeUnit.MILLISECONDS));
+    Map<Calls, CompletableFuture<Optional<RevisionAtResponse>>> asked = new LinkedHashMap<>();
+    for (Calls calls : own.getCompactRevision() > 0 ? members.get() : List.<Calls>of()) {
+      UndoMember member = new UndoMember(calls, busyMax);
+      asked.put(member, member.describe());
     }
-    answers.values().forEach(CompletableFuture::join);
+    Map<Calls, RevisionAtResponse> answers = new LinkedHashMap<>();
+    asked.forEach((member, answer) -> answer.join().ifPresent(it -> answers.put(member, it)));
     RevisionAtResponse after =
         answers.isEmpty()
             ? own
@@ -122,11 +125,10 @@ public final class Inspector {
     Set<Long> ids = new HashSet<>();
     List<Calls> found =
         answers.entrySet().stream()
-            .filter(each -> each.getValue().join().hasReach())
-            .filter(each -> isOfSameCluster(own, each.getValue().join(), after))
-            .filter(each -> ids.add(each.getValue().join().getHeader().getMemberId()))
-            .sorted(Comparator.comparing(each -> each.getValue().join().getReach(), LONGEST))
-            .map(each -> Calls.on(each.getKey()))
+            .filter(each -> isOfSameCluster(own, each.getValue(), after))
+            .sorted(Map.Entry.comparingByValue(LONGEST))
+            .filter(each -> ids.add(each.getValue().getHeader().getMemberId()))
+            .map(Map.Entry::getKey)
             .toList();
     return new Inspector(found.isEmpty() ? this.members : found, true);
   }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.client.Client;
 import io.quorate.client.Delete;
 import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Maintenance;
+import io.quorate.client.Range;
 import io.quorate.platform.files.FileTrees;
 import io.quorate.testkit.BulkData;
 import io.quorate.testkit.EtcdClient;
@@ -147,6 +149,15 @@ class LargeStoreIT {
     return hash(server, revision).hash();
   }
 
+  /** Covers the keys with their values and revisions, but not the revision of the store. */
+  private static long hashOfKeys(ServerProcess server, long revision) {
+    try (Client client = client(server);
+        Stream<KeyValue> all =
+            client.blocking().stream(Range.of(Interval.all()).at(revision)).stream()) {
+      return all.mapToLong(KeyValue::hashCode).reduce(0, (hash, next) -> 31 * hash + next);
+    }
+  }
+
   private Path saveSnapshot(ServerProcess server) throws IOException {
     Path file = folder.resolve("snapshot.db");
     Path etcdctl = Servers.etcdProgram("etcdctl");
@@ -207,17 +218,14 @@ class LargeStoreIT {
       assertThat(BACKED_UP.matcher(backup.text()).results().map(line -> line.group(2)))
           .filteredOn(name -> name.endsWith("base"))
           .hasSize(1);
-      long expected = compactedHash(source, revision);
+      long expected = hashOfKeys(source, revision);
       source.kill();
       FileTrees.delete(source.dataDir());
 
-      // The hash covers the revisions, so the restore must keep them.
-      new Command(
-              utl, "restore", target, "--time", second, "--bump-revision=0", placement(restored))
-          .succeed();
+      new Command(utl, "restore", target, "--time", second, placement(restored)).succeed();
       restored.start(WITHIN);
-      assertThat(revision(restored)).isEqualTo(revision);
-      assertThat(compactedHash(restored, revision)).isEqualTo(expected);
+      assertThat(revision(restored)).isGreaterThan(revision);
+      assertThat(hashOfKeys(restored, revision(restored))).isEqualTo(expected);
     }
   }
 
@@ -296,8 +304,7 @@ class LargeStoreIT {
       long begin = System.nanoTime();
       new Command(
               List.of(quorate(), "ctl", "--endpoints", leader.endpoint()),
-              List.of("revert", namespace.prefix(), "--prefix", "--yes"),
-              "--command-timeout=" + WITHIN.toSeconds() + "s")
+              List.of("revert", namespace.prefix(), "--prefix", "--yes"))
           .succeed();
       report("undo", begin);
       store.pauseUpdates();

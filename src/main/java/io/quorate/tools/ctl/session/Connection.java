@@ -65,10 +65,11 @@ public final class Connection implements AutoCloseable {
    * The limits of requests.
    *
    * @param timeout the time-out of a request
+   * @param busyMax how long a read of the undo history is repeated at a busy member
    * @param requestBytes the size of the largest request
    * @param responseBytes the size of the largest response
    */
-  record Limits(Duration timeout, long requestBytes, long responseBytes) {}
+  record Limits(Duration timeout, Duration busyMax, long requestBytes, long responseBytes) {}
 
   private Connection(ChannelSettings settings, TlsFiles tls, Limits limits, Log log) {
     this.settings = settings;
@@ -178,7 +179,7 @@ public final class Connection implements AutoCloseable {
   /** An inspector with the undo history, which fails with a {@link ClientException}. */
   public Inspector withUndo() {
     if (undo == null) {
-      undo = new Inspector(channel).withUndo(() -> openEach(members()));
+      undo = new Inspector(channel).withUndo(() -> openEach(members()), limits.busyMax());
     }
     return undo;
   }

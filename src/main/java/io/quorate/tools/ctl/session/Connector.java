@@ -25,6 +25,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class Connector {
   private static final long REQUEST_BYTES_MAX = 2 * 1024 * 1024;
 
+  /** How long a member may copy the rows of a compaction, unless the user sets a time-out. */
+  private static final Duration BUSY_MAX = Duration.ofMinutes(10);
+
   private final Flags flags;
   private final Prompt prompt;
   private final Output err;
@@ -179,6 +182,7 @@ public final class Connector {
     Connection.Limits limits =
         new Connection.Limits(
             settings.timeouts().call(),
+            flags.isGiven("command-timeout") ? Duration.ZERO : BUSY_MAX,
             limit("max-request-bytes", REQUEST_BYTES_MAX),
             limit("max-recv-bytes", Integer.MAX_VALUE));
     Connection connection = Connection.open(settings, access.tls(), limits, new Log(err));
