@@ -102,6 +102,7 @@ backup:
   # Flags of "quorate utl backup", and variables. Each replaces the chart's own of the same name.
   extraArgs: []
   extraEnvVars: []
+  # The restore of startFromSnapshot mounts these too.
   extraVolumes: []
   extraVolumeMounts: []
   podAnnotations: {}

@@ -94,6 +94,9 @@ spec:
         {{- if $tls }}
         - {name: user-tls, mountPath: /etc/quorate/user-tls, readOnly: true}
         {{- end }}
+        {{- range (include "quorate.restoreVolumes" . | fromJson).mounts }}
+        - {{ toJson . }}
+        {{- end }}
     {{- end }}
   {{- end }}
   containers:
@@ -189,10 +192,34 @@ spec:
     {{- if $tls }}
     {{- include "quorate.tlsVolume" (list . "user") | nindent 4 }}
     {{- end }}
+    {{- range (include "quorate.restoreVolumes" . | fromJson).volumes }}
+    - {{ toJson . }}
+    {{- end }}
     {{- end }}
     {{- range .Values.extraVolumes }}
     - {{ toJson . }}
     {{- end }}
+{{- end -}}
+
+{{- /* The extra volumes of the backup job, under names that those of the members do not have. */}}
+{{- define "quorate.restoreVolumes" -}}
+{{- $volumes := list }}
+{{- $mounts := list }}
+{{- range $i, $volume := .Values.backup.extraVolumes }}
+{{- $name := print "backup-extra-" $i }}
+{{- $own := list }}
+{{- range $.Values.backup.extraVolumeMounts }}
+{{- $isTaken := and $.Values.startFromSnapshot.existingClaim (eq .mountPath "/snapshots") }}
+{{- if and (eq .name $volume.name) (not $isTaken) }}
+{{- $own = append $own (set (deepCopy .) "name" $name) }}
+{{- end }}
+{{- end }}
+{{- if $own }}
+{{- $volumes = append $volumes (set (deepCopy $volume) "name" $name) }}
+{{- $mounts = concat $mounts $own }}
+{{- end }}
+{{- end }}
+{{- dict "volumes" $volumes "mounts" $mounts | toJson }}
 {{- end -}}
 
 {{- define "quorate.memberVariables" -}}

@@ -411,6 +411,21 @@ class ChartRenderingIT {
         });
   }
 
+  @Test
+  void restoreMountsTheVolumesOfTheBackupJobBesideThoseOfTheMembers() {
+    String values =
+        "replicaCount=1,backup.enabled=true,extraVolumes[0].name=ca,"
+            + "extraVolumes[0].configMap.name=members,backup.extraVolumes[0].name=ca,"
+            + "backup.extraVolumes[0].configMap.name=bucket,backup.extraVolumeMounts[0].name=ca,"
+            + "backup.extraVolumeMounts[0].mountPath=/etc/company";
+    Node spec = pod("--set", values + ",startFromSnapshot.enabled=true").at("spec");
+    assertThat(spec.items("initContainers").getFirst().at("volumeMounts").text())
+        .contains("{mountPath=/etc/company, name=backup-extra-0}");
+    assertThat(spec.at("volumes").text())
+        .contains("{configMap={name=bucket}, name=backup-extra-0}", "{name=members}, name=ca}");
+    assertThat(pod("--set", values).text()).doesNotContain("backup-extra");
+  }
+
   private Node pod(String... flags) {
     return Node.only(helm.template(flags), "StatefulSet").at("spec", "template");
   }
