@@ -236,6 +236,9 @@ public final class BackupCommand implements Callable<Integer> {
       SnapshotSave.fetch(
           client.maintenance().nativeSnapshot(), file, member.timeout(), bytes -> onData.run());
     } catch (CommandException e) {
+      if (e.getCause() instanceof BackupException noRoom) {
+        throw noRoom;
+      }
       throw new BackupException(
           String.valueOf(e.getMessage()), Objects.requireNonNullElse(e.getCause(), e));
     }
