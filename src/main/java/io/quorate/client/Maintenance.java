@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.EtcdError;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.client.wire.transport.Transport;
@@ -15,12 +16,17 @@ import io.quorate.proto.etcd.HashKVResponse;
 import io.quorate.proto.etcd.MoveLeaderRequest;
 import io.quorate.proto.etcd.StatusRequest;
 import io.quorate.proto.etcd.StatusResponse;
+import io.quorate.proto.own.GrantedTtlsRequest;
+import io.quorate.proto.own.GrantedTtlsResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow.Publisher;
 
@@ -31,6 +37,8 @@ import java.util.concurrent.Flow.Publisher;
  * {@code root}.
  */
 public final class Maintenance {
+  private static final int LEASES_PER_REQUEST_MAX = 10_000;
+
   private final Transport channel;
 
   /**
@@ -234,6 +242,36 @@ public final class Maintenance {
         RpcMethods.PROOF,
         ProofRequest.getDefaultInstance(),
         response -> Bytes.wrap(response.getAncestry().toByteArray()));
+  }
+
+  /**
+   * The TTL in seconds that the lease of each pair had when the pair was written. It is 0 if the
+   * member cannot tell, as with etcd and Quorate 0.7.0. A member remembers an ended lease until a
+   * compaction has passed it, or a million others have ended.
+   */
+  public CompletionStage<List<Long>> grantedTtls(List<KeyValue> pairs) {
+    List<Long> ttls = new ArrayList<>();
+    CompletionStage<?> done = CompletableFuture.completedStage(true);
+    for (int at = 0; at < pairs.size(); at += LEASES_PER_REQUEST_MAX) {
+      List<KeyValue> some =
+          List.copyOf(pairs.subList(at, Math.min(at + LEASES_PER_REQUEST_MAX, pairs.size())));
+      done = done.thenCompose(_ -> requestTtls(some)).thenAccept(ttls::addAll);
+    }
+    return done.thenApply(_ -> List.copyOf(ttls));
+  }
+
+  private CompletionStage<List<Long>> requestTtls(List<KeyValue> pairs) {
+    GrantedTtlsRequest.Builder request = GrantedTtlsRequest.newBuilder();
+    for (KeyValue pair : pairs) {
+      request.addLeasesBuilder().setId(pair.lease()).setRevision(pair.modRevision());
+    }
+    return channel
+        .call(RpcMethods.GRANTED_TTLS, request.build(), GrantedTtlsResponse::getTtlsList)
+        .exceptionallyCompose(failure ->
+            ClientException.unwrap(failure) instanceof ClientException.Refused refusal
+                    && refusal.code() == EtcdError.Code.UNIMPLEMENTED
+                ? CompletableFuture.completedStage(Collections.nCopies(pairs.size(), 0L))
+                : CompletableFuture.failedStage(failure));
   }
 
   /** The time of the cluster, to the second. etcd fails with {@link ClientException.Refused}. */

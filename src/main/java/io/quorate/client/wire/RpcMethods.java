@@ -91,6 +91,8 @@ import io.quorate.proto.own.ChildrenResponse;
 import io.quorate.proto.own.DeletionsRequest;
 import io.quorate.proto.own.DeletionsResponse;
 import io.quorate.proto.own.EraseRequest;
+import io.quorate.proto.own.GrantedTtlsRequest;
+import io.quorate.proto.own.GrantedTtlsResponse;
 import io.quorate.proto.own.HistoryRequest;
 import io.quorate.proto.own.HistoryResponse;
 import io.quorate.proto.own.PastRequest;
@@ -208,6 +210,9 @@ public final class RpcMethods {
       SNAPSHOT.withMetadata("quorate-snapshot-format", "native");
   public static final RpcMethod<ProofRequest, ProofResponse> PROOF =
       RpcMethod.of("quoratepb.Backup/Proof", Idempotency.IDEMPOTENT, ProofResponse.parser());
+  public static final RpcMethod<GrantedTtlsRequest, GrantedTtlsResponse> GRANTED_TTLS =
+      RpcMethod.of(
+          "quoratepb.Backup/GrantedTtls", Idempotency.IDEMPOTENT, GrantedTtlsResponse.parser());
   public static final RpcMethod<ChildrenRequest, ChildrenResponse> CHILDREN =
       RpcMethod.of("quoratepb.Inspect/Children", Idempotency.IDEMPOTENT, ChildrenResponse.parser());
   public static final RpcMethod<SearchRequest, SearchResponse> SEARCH =

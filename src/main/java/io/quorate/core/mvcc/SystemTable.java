@@ -17,7 +17,9 @@ public enum SystemTable implements CodedEnum {
   /** Users, roles, and whether authentication is enabled; empty until there is a user or role. */
   AUTH(6),
   /** Revision (8 bytes) to its time; see {@link RevisionTimes}. */
-  TIME(7);
+  TIME(7),
+  /** The TTLs of ended leases; see {@code EndedLeases}. 0.7.0 ignores it, but cannot receive it. */
+  ENDED_LEASE(8);
 
   private final int code;
 

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 final class BackendApplier implements Applier {
   private final KvStore store;
   private final LeaseTable leases;
+  private final EndedLeases ended;
   private final WriteLimits limits;
   private final Digest digest;
   private final Supplier<EntryInProgress> entry;
@@ -32,6 +33,7 @@ final class BackendApplier implements Applier {
       Supplier<EntryInProgress> entry) {
     this.store = store;
     this.leases = leases;
+    this.ended = new EndedLeases(store, EndedLeases.LEASES_MAX);
     this.limits = limits;
     this.digest = digest;
     this.entry = entry;
@@ -55,6 +57,7 @@ final class BackendApplier implements Applier {
   public CommandResponse compact(long revision) {
     long previous = store.compacted();
     store.compact(revision);
+    ended.compactedAfter(previous);
     entry.get().changes = List.of(new StateChange.Compacted(previous, revision));
     return new CommandResponse.Done(store.revision());
   }
@@ -68,9 +71,11 @@ final class BackendApplier implements Applier {
 
   @Override
   public Execution revoke(long id) {
-    if (!leases.exists(id)) {
+    ReplicatedLease lease = leases.find(id);
+    if (lease == null) {
       throw EtcdError.LEASE_NOT_FOUND.exception();
     }
+    long last = store.revision();
     WriteTxn txn = store.beginTxn(leases, limits, this::digest);
     LeaseRevocation revocation = new LeaseRevocation(store, txn, id, limits.stepBytes());
     return () -> {
@@ -79,6 +84,7 @@ final class BackendApplier implements Applier {
       }
       entry.get().written = txn.end();
       leases.remove(id);
+      ended.add(lease, last);
       entry.get().changes = List.of(new StateChange.LeaseRevoked(id));
       return new CommandResponse.Done(store.revision());
     };

@@ -64,9 +64,28 @@ public final class HistoryReplay {
     return leases.exists(id);
   }
 
-  /** Adds or replaces the lease {@code id}, with a time to live of {@code ttl} seconds. */
+  /**
+   * Adds or replaces the lease {@code id}, with a time to live of {@code ttl} seconds, or with
+   * {@link EndedLeases#UNKNOWN_TTL} until {@link #leasesWithoutTtl}.
+   */
   public void setLease(long id, long ttl) {
-    leases.set(new ReplicatedLease(id, ttl, 0));
+    ReplicatedLease known = leases.find(id);
+    if (known == null || known.ttl() != ttl || known.grantedAfter() > store.revision()) {
+      leases.set(new ReplicatedLease(id, ttl, 0, store.revision()));
+    }
+  }
+
+  /** The leases that have keys, but still need a time to live. Ends the others that have none. */
+  public List<Long> leasesWithoutTtl() {
+    List<Long> needed = new ArrayList<>();
+    for (ReplicatedLease lease : List.copyOf(leases.all())) {
+      if (lease.ttl() == EndedLeases.UNKNOWN_TTL && hasKeys(lease.id())) {
+        needed.add(lease.id());
+      } else if (lease.ttl() == EndedLeases.UNKNOWN_TTL) {
+        leases.remove(lease.id());
+      }
+    }
+    return needed;
   }
 
   /**
@@ -78,7 +97,7 @@ public final class HistoryReplay {
       if (!hasKeys(lease.id())) {
         leases.remove(lease.id());
       } else if (lease.remainingTtl() != 0) {
-        setLease(lease.id(), lease.ttl());
+        leases.set(lease.withRemaining(0));
       }
     }
   }

@@ -65,14 +65,14 @@ final class LeaseTable implements LeaseIndex {
     if (leases.containsKey(id)) {
       throw EtcdError.LEASE_EXIST.exception();
     }
-    return set(new ReplicatedLease(id, Math.max(ttl, ttlMinSeconds), 0));
+    return set(new ReplicatedLease(id, Math.max(ttl, ttlMinSeconds), 0, store.revision()));
   }
 
   /** Sets the remaining seconds of a lease; false when there is no such lease. */
   boolean checkpoint(long id, long seconds) {
     ReplicatedLease lease = leases.get(id);
     if (lease != null) {
-      set(new ReplicatedLease(id, lease.ttl(), seconds));
+      set(lease.withRemaining(seconds));
     }
     return lease != null;
   }
@@ -124,8 +124,7 @@ final class LeaseTable implements LeaseIndex {
         (id, row) -> {
           ReplicatedLease lease = ReplicatedLease.decode(id.longAt(0), row);
           if (lease.remainingTtl() > 0) {
-            store.putTable(
-                SystemTable.LEASE, id, new ReplicatedLease(lease.id(), lease.ttl(), 0).encode());
+            store.putTable(SystemTable.LEASE, id, lease.withRemaining(0).encode());
           }
           return true;
         });

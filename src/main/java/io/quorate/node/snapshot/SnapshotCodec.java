@@ -4,6 +4,7 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
+import io.quorate.base.ClusterFormat;
 import io.quorate.base.CodedEnum;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.Revision;
@@ -68,7 +69,17 @@ final class SnapshotCodec {
   /** Encodes the last row of an interrupted snapshot; empty if there is none. */
   static Bytes encodeLastRow(StoreImports.@Nullable Suspended held) {
     ByteWriter out = new ByteWriter(32);
-    return (held == null ? out : putPlace(out, held.lastRevision())).toBytes();
+    putPlace(out, held == null ? Revision.START : held.lastRevision());
+    return out.putVarLong(ClusterFormat.LATEST.number()).toBytes();
+  }
+
+  /** Whether the sender of such an answer names its format, and so knows of ended leases. */
+  static boolean takesEndedLeases(Bytes answer) {
+    ByteReader in = new ByteReader(answer);
+    if (!in.isAtEnd()) {
+      var _ = place(in);
+    }
+    return !in.isAtEnd();
   }
 
   /**

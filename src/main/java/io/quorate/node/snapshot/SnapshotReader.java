@@ -91,6 +91,14 @@ public final class SnapshotReader implements Iterator<Bytes>, AutoCloseable {
     resumed = held.main() <= meta.revision() ? held : Revision.START;
   }
 
+  /** Omits what the member cannot read that has sent {@code answer} to the offer. */
+  SnapshotReader fittedTo(Bytes answer) {
+    if (!SnapshotCodec.takesEndedLeases(answer)) {
+      tables.remove(SystemTable.ENDED_LEASE);
+    }
+    return this;
+  }
+
   private boolean keptIfFinished() {
     if (!finished) {
       close();

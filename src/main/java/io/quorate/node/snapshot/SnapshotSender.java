@@ -94,7 +94,8 @@ public final class SnapshotSender {
         .thenApplyAsync(bytes -> Bytes.ofLong(bytes.getAsLong()), threads.readerPool())
         .thenCompose(offer -> askPartial.apply(to, offer))
         .thenCompose(answer ->
-            SnapshotReader.open(store, threads.readerPool(), SnapshotCodec.decodeLastRow(answer)))
+            SnapshotReader.open(store, threads.readerPool(), SnapshotCodec.decodeLastRow(answer))
+                .thenApply(reader -> reader.fittedTo(answer)))
         .thenComposeAsync(reader -> new Outgoing(request, reader).run(), threads.readerPool())
         .whenComplete((response, failure) -> {
           if (failure != null) {

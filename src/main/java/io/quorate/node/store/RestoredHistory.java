@@ -7,6 +7,7 @@ import io.quorate.core.mvcc.Memtable;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.EndedLeases;
 import io.quorate.core.statemachine.HistoryReplay;
 import io.quorate.core.statemachine.StoreMeta;
 import io.quorate.node.config.NodeLimits;
@@ -18,9 +19,9 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Adds or removes revisions in the store of a snapshot before {@link RestoredStore#bootstrap}. The
@@ -54,11 +55,29 @@ public final class RestoredHistory implements AutoCloseable {
     replay.beginBatch(view);
   }
 
-  /** Removes the revisions above {@code revision}, which is not compacted, before any change. */
+  /**
+   * Removes the revisions above {@code revision}, which is not compacted, before any change. The
+   * leases with keys get the time to live that they had then, see {@link #leasesWithoutTtl}.
+   */
   public void rewind(long revision) throws IOException {
+    change(() -> disk.rewind(revision));
+    Map<Long, Long> ttls = new TreeMap<>();
+    view.scan(
+        SystemTable.LEASE_KEY,
+        Bytes.EMPTY,
+        (key, _) -> {
+          ttls.computeIfAbsent(key.longAt(0), id -> EndedLeases.ttlAt(view(), id, revision));
+          return true;
+        });
+    // The store may use the removed revisions again, for other leases.
+    change(() -> disk.clear(SystemTable.ENDED_LEASE));
+    ttls.forEach(this::setLease);
+  }
+
+  private void change(Runnable onDisk) throws IOException {
     view.close();
     try {
-      disk.rewind(revision);
+      onDisk.run();
     } catch (DiskFullException e) {
       throw e.getCause();
     } finally {
@@ -66,19 +85,9 @@ public final class RestoredHistory implements AutoCloseable {
     }
   }
 
-  /** The leases that have keys on disk but do not exist, as after {@link #rewind}. */
-  public SortedSet<Long> missingLeases() {
-    SortedSet<Long> missing = new TreeSet<>();
-    view.scan(
-        SystemTable.LEASE_KEY,
-        Bytes.EMPTY,
-        (key, value) -> {
-          if (!hasLease(key.longAt(0))) {
-            missing.add(key.longAt(0));
-          }
-          return true;
-        });
-    return missing;
+  /** See {@link HistoryReplay#leasesWithoutTtl}. */
+  public List<Long> leasesWithoutTtl() {
+    return replay.leasesWithoutTtl();
   }
 
   /** The newest revision. */
@@ -91,7 +100,7 @@ public final class RestoredHistory implements AutoCloseable {
     return replay.hasLease(id);
   }
 
-  /** Adds or replaces a lease with a time to live of {@code ttl} seconds. */
+  /** See {@link HistoryReplay#setLease}. */
   public void setLease(long id, long ttl) {
     replay.setLease(id, ttl);
   }

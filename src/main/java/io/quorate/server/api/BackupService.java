@@ -13,6 +13,7 @@ import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.AncestryTable;
+import io.quorate.core.statemachine.EndedLeases;
 import io.quorate.net.grpc.pekko.Call;
 import io.quorate.net.grpc.pekko.GrpcService;
 import io.quorate.node.MemberFacts;
@@ -23,6 +24,8 @@ import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.store.HistoryProver;
 import io.quorate.proto.own.Backup;
 import io.quorate.proto.own.BackupHandlerFactory;
+import io.quorate.proto.own.GrantedTtlsRequest;
+import io.quorate.proto.own.GrantedTtlsResponse;
 import io.quorate.proto.own.ProofRequest;
 import io.quorate.proto.own.ProofResponse;
 import io.quorate.server.api.common.Authenticator;
@@ -45,6 +48,9 @@ record BackupService(
     implements Backup {
   /** More than a day of seconds. Earlier revisions of a longer history get no time. */
   private static final int TIME_MARKS_MAX = 100_000;
+
+  /** The most leases of one request, which are read in one view. */
+  private static final int LEASES_MAX = 10_000;
 
   /** The service of {@code node}, whose {@code scans} admits the reads of the whole store. */
   static GrpcService<Backup> of(Node node, Authenticator authenticator, CallQueue scans) {
@@ -72,6 +78,26 @@ record BackupService(
     return scans.take(
         call,
         () -> requests.readIndex().thenApplyAsync(confirmed -> read.get(), reads.readerPool()));
+  }
+
+  @Override
+  public CompletionStage<GrantedTtlsResponse> grantedTtls(GrantedTtlsRequest request) {
+    if (request.getLeasesCount() > LEASES_MAX) {
+      throw new EtcdException(
+          EtcdError.Code.INVALID_ARGUMENT, "quorate: more than " + LEASES_MAX + " leases");
+    }
+    return requests
+        .readIndex()
+        .thenApplyAsync(_ -> reads.read(view -> ttls(request, view)), reads.readerPool());
+  }
+
+  private GrantedTtlsResponse ttls(GrantedTtlsRequest request, StoreView view) {
+    authenticator.requester(call.context()).checkRoot(state.auth());
+    GrantedTtlsResponse.Builder response = GrantedTtlsResponse.newBuilder();
+    for (GrantedTtlsRequest.Lease lease : request.getLeasesList()) {
+      response.addTtls(EndedLeases.ttlAt(view, lease.getId(), lease.getRevision()));
+    }
+    return response.setHeader(ResponseHeaderCodec.message(facts, view.revision())).build();
   }
 
   private static Fingerprint expected(ProofRequest request) {

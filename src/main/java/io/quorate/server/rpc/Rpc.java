@@ -86,6 +86,7 @@ public enum Rpc {
   LEADER("v3electionpb.Election/Leader", HANDLER, VOTER, CLIENT, EXEMPT, READ, KEY),
   OBSERVE("v3electionpb.Election/Observe", HANDLER, VOTER, CLIENT, EXEMPT, READ, KEY),
   PROOF("quoratepb.Backup/Proof", ROOT, VOTER, ADMIN, EXEMPT, ALWAYS),
+  GRANTED_TTLS("quoratepb.Backup/GrantedTtls", ROOT, VOTER, ADMIN, EXEMPT, READ),
   CHILDREN("quoratepb.Inspect/Children", HANDLER, REPLICA, ADMIN, SHORT_RANGE, READ, KEY),
   SEARCH("quoratepb.Inspect/Search", HANDLER, REPLICA, ADMIN, LONG_RANGE, READ, KEY),
   HISTORY("quoratepb.Inspect/History", HANDLER, REPLICA, ADMIN, SHORT_RANGE, READ, KEY),

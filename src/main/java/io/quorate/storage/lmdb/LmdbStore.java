@@ -412,6 +412,21 @@ public final class LmdbStore implements AutoCloseable {
     diskBytes = new Rollback(this).run();
   }
 
+  /** Removes all rows of {@code table}. Only for a store that no member uses. */
+  public void clear(SystemTable table) {
+    LmdbWriter writer = new LmdbWriter(current);
+    try (DiskView view = openView()) {
+      current.write(txn ->
+          view.scan(
+              table,
+              Bytes.EMPTY,
+              (key, _) -> {
+                writer.putTable(txn, table, key, null);
+                return true;
+              }));
+    }
+  }
+
   /**
    * Declares the log lost, durably: the next start begins a new one after this store, as after a
    * snapshot that was just installed. Only for a sole member.

@@ -26,6 +26,17 @@ public class BackupException extends IOException {
     }
   }
 
+  /** The backups lack the time to live of a lease that has keys at the restored point. */
+  public static final class UnknownTtl extends BackupException {
+    private static final long serialVersionUID = 1;
+
+    UnknownTtl(int leases) {
+      super(
+          "the backups lack the TTL of %d of the restored leases; pass --lease-ttl SECONDS"
+              .formatted(leases));
+    }
+  }
+
   /** A part is not what was written, or not with this key. */
   static final class Damaged extends BackupException {
     private static final long serialVersionUID = 1;

@@ -15,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -30,6 +31,7 @@ public final class BackupSource implements StoreSource {
   private final SnapshotSource base;
   private final Consumer<String> notes;
   private boolean compacts = true;
+  private OptionalLong unknownTtl = OptionalLong.empty();
 
   /**
    * The store at {@code point}.
@@ -64,9 +66,15 @@ public final class BackupSource implements StoreSource {
     this.notes = notes;
   }
 
-  /** Keeps the revisions that the cluster has compacted since the base. */
+  /** Keeps the revisions that the cluster has compacted since the base, for a reader of keys. */
   BackupSource uncompacted() {
     compacts = false;
+    return withUnknownTtl(OptionalLong.of(1));
+  }
+
+  /** Gives leases whose TTL the backups lack these {@code seconds}, instead of failing. */
+  public BackupSource withUnknownTtl(OptionalLong seconds) {
+    unknownTtl = seconds;
     return this;
   }
 
@@ -105,7 +113,7 @@ public final class BackupSource implements StoreSource {
         Optional<PartHead> head = files.head(point.chain().base());
         Optional<AuthState> auth = files.head(users).map(PartHead::auth);
         ChainReplay replay = new ChainReplay(files, point, history, head, auth);
-        replay.run(changes, compacts, bytes -> progress.copied(bytes, 0));
+        replay.run(changes, compacts, unknownTtl, bytes -> progress.copied(bytes, 0));
         notes.accept(
             "users and roles are those of %s; authentication is %s"
                 .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));

@@ -7,6 +7,7 @@ import io.quorate.platform.log.ProgressBar;
 import io.quorate.storage.lmdb.BadSnapshotException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** Finds out whether a chain can be restored, by doing it. */
@@ -31,6 +32,7 @@ public final class BackupTrial {
       SnapshotSource base = new SnapshotSource(scratch.snapshot(), true);
       try (StoreSource.Opened source =
           new BackupSource(files, point, chain.last(), chain.changes(), base, note -> {})
+              .withUnknownTtl(OptionalLong.of(1))
               .open(bar::show)) {
         source.writeTo(scratch.store(), bar::show);
       }

@@ -10,6 +10,7 @@ import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import io.quorate.node.store.RestoredHistory;
+import io.quorate.tools.backup.HistoryRecord.Lease;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
@@ -26,12 +28,6 @@ import java.util.function.LongConsumer;
  * fingerprints, and only the users of its base. For one thread.
  */
 final class ChainReplay {
-  /**
-   * The time to live of a lease that the chain has not seen alive, in seconds. Only a restore to a
-   * revision before its end needs it.
-   */
-  private static final long ENDED_TTL_SECONDS = 60;
-
   private final BackupFiles files;
   private final RestorePoint point;
   private final RestoredHistory history;
@@ -40,6 +36,7 @@ final class ChainReplay {
   private final Optional<AuthState> auth;
   private long compacted = KvStore.NEVER_COMPACTED;
   private long writtenBytes;
+  private Bytes chosenTtl = Bytes.EMPTY;
 
   /**
    * @param history the store of the base
@@ -62,9 +59,12 @@ final class ChainReplay {
   /**
    * Applies {@code changes} up to the revision of the point.
    *
+   * @param unknownTtl the seconds for a lease whose time to live the backups lack
    * @param progress gets the bytes of the keys and values so far, after each part
    */
-  void run(List<BackupPart> changes, boolean compacts, LongConsumer progress) throws IOException {
+  void run(
+      List<BackupPart> changes, boolean compacts, OptionalLong unknownTtl, LongConsumer progress)
+      throws IOException {
     if (point.revision() < history.revision()) {
       rewind();
     }
@@ -78,6 +78,12 @@ final class ChainReplay {
       throw new BackupException(
           "the backup ends at revision " + history.revision() + ", not at " + point.revision());
     }
+    List<Long> unknown = history.leasesWithoutTtl();
+    if (!unknown.isEmpty()) {
+      long ttl = unknownTtl.orElseThrow(() -> new BackupException.UnknownTtl(unknown.size()));
+      unknown.forEach(id -> history.setLease(id, ttl));
+      chosenTtl = Bytes.ofLong(ttl);
+    }
     if (auth.isPresent()) {
       history.set(auth.get());
       history.restartLeases();
@@ -90,12 +96,13 @@ final class ChainReplay {
     }
   }
 
-  /** The fingerprint, the compaction and the users after {@link #run}; empty in format 1. */
+  /** The fingerprint, the compaction, the users and a chosen TTL after {@link #run}, if any. */
   Bytes state() {
     return keys.map(Fingerprint::encode)
         .map(fingerprint -> fingerprint.concat(Bytes.ofLong(compacted)))
         .orElse(Bytes.EMPTY)
-        .concat(auth.map(AuthCodec::encode).orElse(Bytes.EMPTY));
+        .concat(auth.map(AuthCodec::encode).orElse(Bytes.EMPTY))
+        .concat(chosenTtl);
   }
 
   private void apply(BackupPart part, PartReader reader) throws IOException {
@@ -121,7 +128,6 @@ final class ChainReplay {
             .end();
     keys = keys.map(end -> end.minus(growth));
     history.rewind(point.revision());
-    history.missingLeases().forEach(id -> history.setLease(id, ENDED_TTL_SECONDS));
   }
 
   private static BackupException differs(BackupPart part) {
@@ -130,9 +136,9 @@ final class ChainReplay {
 
   /** A known lease may have ended, and its id been granted again with another time to live. */
   private void grant(long id, long ttl) {
-    boolean isCertain = keys.isPresent() && ttl != HistoryRecord.Lease.ENDED;
-    if (isCertain || !history.hasLease(id)) {
-      history.setLease(id, ttl == HistoryRecord.Lease.ENDED ? ENDED_TTL_SECONDS : ttl);
+    boolean isKnown = ttl != (keys.isPresent() ? Lease.UNKNOWN : Lease.UNKNOWN_IN_FORMAT_1);
+    if ((isKnown && keys.isPresent()) || !history.hasLease(id)) {
+      history.setLease(id, isKnown ? ttl : Lease.UNKNOWN);
     }
   }
 
@@ -143,7 +149,7 @@ final class ChainReplay {
     // The record of a lease may come several revisions before its first write.
     Map<Long, Long> announced = new TreeMap<>();
     for (var next = changes.next(); next.isPresent(); next = changes.next()) {
-      if (next.get() instanceof HistoryRecord.Lease lease) {
+      if (next.get() instanceof Lease lease) {
         announced.put(lease.id(), lease.ttl());
       } else if (next.get() instanceof HistoryRecord.Write write) {
         MvccKeyValue pair = write.pair();

@@ -12,7 +12,10 @@ import io.quorate.client.blocking.Cursor;
 import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.platform.threads.Daemons;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +33,19 @@ public final class ChangeSpool implements AutoCloseable {
   /** Stands for a revision after which no fingerprints are computed. */
   public static final long NEVER = Long.MAX_VALUE;
 
+  /** Writes that follow each other so closely have their leases queried together. */
+  private static final Duration BATCH_PAUSE = Duration.ofMillis(1);
+
+  private static final long BATCH_BYTES = 1 << 20;
+
+  /** Is asked as soon as writes arrive, since a compaction may pass the end of their leases. */
+  public interface Ttls {
+    /** The TTL of each pair's lease, in seconds; 0 or missing at the end if it is unknown. */
+    List<Long> of(List<KeyValue> pairs) throws BackupException;
+  }
+
   private final Client client;
+  private final Ttls ttls;
   private final SpoolFiles files;
   private final long revisionBytesMax;
   private final AtomicLong interruptions = new AtomicLong();
@@ -40,8 +55,9 @@ public final class ChangeSpool implements AutoCloseable {
   private long revision;
   private Fingerprint growth = Fingerprint.EMPTY;
 
-  private ChangeSpool(Client client, SpoolFiles files, long revisionBytesMax) {
+  private ChangeSpool(Client client, Ttls ttls, SpoolFiles files, long revisionBytesMax) {
     this.client = client;
+    this.ttls = ttls;
     this.files = files;
     this.revisionBytesMax = revisionBytesMax;
     this.revision = files.last();
@@ -55,8 +71,8 @@ public final class ChangeSpool implements AutoCloseable {
    * @param revisionBytesMax the most heap that one revision may take, with those values
    */
   public static ChangeSpool follow(
-      Client client, SpoolFiles files, long summedAfter, long revisionBytesMax) {
-    ChangeSpool spool = new ChangeSpool(client, files, revisionBytesMax);
+      Client client, Ttls ttls, SpoolFiles files, long summedAfter, long revisionBytesMax) {
+    ChangeSpool spool = new ChangeSpool(client, ttls, files, revisionBytesMax);
     Daemons.start("change-spool", () -> spool.run(summedAfter));
     return spool;
   }
@@ -98,10 +114,12 @@ public final class ChangeSpool implements AutoCloseable {
         Cursor.of(client.monitoredWatch(all.at(revision + 1), monitor()))) {
       var _ = stopped.thenRun(signals::close);
       for (WatchSignal signal : signals) {
-        List<Change> changes = signal.changes();
+        List<Change> changes = batch(signal, signals);
+        List<KeyValue> leased = leased(changes);
+        Iterator<Long> seconds = (leased.isEmpty() ? List.<Long>of() : ttls.of(leased)).iterator();
         for (int begin = 0, i = 1; i <= changes.size(); i++) {
           if (i == changes.size() || changes.get(i).revision() != changes.get(begin).revision()) {
-            add(changes.subList(begin, i), all.returnsPrevious());
+            add(changes.subList(begin, i), seconds, all.returnsPrevious());
             begin = i;
             if (revision >= last) {
               return;
@@ -110,6 +128,24 @@ public final class ChangeSpool implements AutoCloseable {
         }
       }
     }
+  }
+
+  private static List<Change> batch(WatchSignal first, Cursor<WatchSignal> signals) {
+    List<Change> changes = new ArrayList<>(first.changes());
+    try {
+      for (long bytes = leased(changes).isEmpty() ? BATCH_BYTES : 0; bytes < BATCH_BYTES; ) {
+        List<Change> next = signals.poll(BATCH_PAUSE).map(WatchSignal::changes).orElse(List.of());
+        changes.addAll(next);
+        bytes += next.isEmpty() ? BATCH_BYTES : heapBytes(next);
+      }
+    } catch (ClientException e) {
+      // The cursor throws it again, after these changes are kept.
+    }
+    return changes;
+  }
+
+  private static List<KeyValue> leased(List<Change> changes) {
+    return changes.stream().map(Change::kv).filter(kv -> kv.lease() != 0).toList();
   }
 
   private Watch.Monitor monitor() {
@@ -142,14 +178,19 @@ public final class ChangeSpool implements AutoCloseable {
     return bytes;
   }
 
-  private void add(List<Change> changes, boolean isSummed) throws BackupException {
+  private void add(List<Change> changes, Iterator<Long> seconds, boolean isSummed)
+      throws BackupException {
     if (heapBytes(changes) > revisionBytesMax) {
       throw tooLarge(revisionBytesMax);
     }
     if (isSummed) {
       growth = growth.plus(growthOf(changes));
     }
-    files.add(changes.stream().map(ChangeSpool::pair).toList(), growth);
+    List<HistoryRecord.Lease> leases = new ArrayList<>();
+    for (KeyValue kv : leased(changes)) {
+      leases.add(new HistoryRecord.Lease(kv.lease(), seconds.hasNext() ? seconds.next() : 0));
+    }
+    files.add(changes.stream().map(ChangeSpool::pair).toList(), leases, growth);
     revision = changes.get(0).revision();
   }
 

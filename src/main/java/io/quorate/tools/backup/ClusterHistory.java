@@ -5,7 +5,6 @@ import io.quorate.base.EtcdError;
 import io.quorate.client.Auth;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
-import io.quorate.client.Leases;
 import io.quorate.client.Maintenance;
 import io.quorate.client.Range;
 import io.quorate.core.auth.AuthState;
@@ -20,12 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -46,15 +42,6 @@ public final class ClusterHistory implements Backup.History {
 
   /** How often the times of new revisions are asked for. */
   private static final Duration TIMES_INTERVAL = Duration.ofSeconds(2);
-
-  /** The most leases whose time to live is remembered. */
-  private static final int LEASES_MAX = 100_000;
-
-  /** The most leases that are queried at the same time. */
-  private static final int QUERIES_MAX = 64;
-
-  /** About how many bytes of changes have their leases queried together. */
-  private static final long BATCH_BYTES = 1 << 20;
 
   private static final Bytes ANY_KEY = Bytes.wrap(new byte[1]);
 
@@ -166,10 +153,11 @@ public final class ClusterHistory implements Backup.History {
             new ClusterClock(), present, time().orElseGet(Instant::now).getEpochSecond());
     // Earlier changes have a proof, which saves reading the values that they have overwritten.
     SpoolFiles files = spools.apply(Math.min(after, present));
-    Followed changes =
-        new Followed(
-            ChangeSpool.follow(clients.quick(), files, present, Backup.REVISION_BYTES_MAX), times);
     isFollowing = true;
+    ChangeSpool.Ttls ttls = pairs -> call(() -> clients.quick().maintenance().grantedTtls(pairs));
+    var spool =
+        ChangeSpool.follow(clients.quick(), ttls, files, present, Backup.REVISION_BYTES_MAX);
+    Followed changes = new Followed(spool, times);
     Daemons.start("revision-times", changes::followTimes);
     return changes;
   }
@@ -255,22 +243,16 @@ public final class ClusterHistory implements Backup.History {
     @Override
     public Fingerprint write(long after, long to, OutputStream out) throws IOException {
       Fingerprint written = Fingerprint.EMPTY;
-      Set<Long> leases = new HashSet<>();
       SpoolFiles.Reader reader = files.read(after);
       for (long reached = after; reached < to; ) {
-        List<MvccKeyValue> pairs = new ArrayList<>();
-        for (long bytes = 0; reached < to && bytes < BATCH_BYTES; ) {
-          for (MvccKeyValue pair :
-              reader.next(clients.outageMax()).orElseThrow(ClusterHistory.this::silent)) {
-            pairs.add(pair);
-            bytes += pair.heapBytes();
-            reached = pair.modRevision();
-          }
+        var next = reader.nextEntry(clients.outageMax()).orElseThrow(ClusterHistory.this::silent);
+        for (HistoryRecord.Lease lease : next.leases()) {
+          PartReader.write(lease.encode(), out);
         }
-        writeLeases(pairs, leases, out);
-        for (MvccKeyValue pair : pairs) {
+        for (MvccKeyValue pair : next.pairs()) {
           PartReader.write(new HistoryRecord.Write(pair).encode(), out);
           written = written.then(Fingerprint.of(pair));
+          reached = pair.modRevision();
         }
         files.release(reached);
       }
@@ -288,31 +270,6 @@ public final class ClusterHistory implements Backup.History {
   private BackupException silent() {
     return new BackupException(
         "no member has sent changes for " + clients.outageMax().toSeconds() + " s");
-  }
-
-  /** Writes the leases of {@code pairs} that are not {@code known}, and adds them to these. */
-  private void writeLeases(List<MvccKeyValue> pairs, Set<Long> known, OutputStream out)
-      throws IOException {
-    if (known.size() > LEASES_MAX) {
-      known.clear();
-    }
-    List<Long> ids =
-        pairs.stream().map(MvccKeyValue::lease).filter(id -> id != 0 && known.add(id)).toList();
-    for (int at = 0; at < ids.size(); at += QUERIES_MAX) {
-      List<Long> some = ids.subList(at, Math.min(at + QUERIES_MAX, ids.size()));
-      for (Leases.Info lease : call(() -> query(some))) {
-        long ttl = lease.exists() ? lease.granted().toSeconds() : HistoryRecord.Lease.ENDED;
-        PartReader.write(new HistoryRecord.Lease(lease.id(), ttl).encode(), out);
-      }
-    }
-  }
-
-  private CompletionStage<List<Leases.Info>> query(List<Long> ids) {
-    Leases leases = clients.quick().leases();
-    List<CompletableFuture<Leases.Info>> queries =
-        ids.stream().map(id -> leases.timeToLive(id, false).toCompletableFuture()).toList();
-    return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
-        .thenApply(done -> queries.stream().map(CompletableFuture::join).toList());
   }
 
   /** Makes a call that has no effect, and so can be repeated. */

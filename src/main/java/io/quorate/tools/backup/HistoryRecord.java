@@ -4,13 +4,14 @@ import io.quorate.base.ByteReader;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.MvccKeyValue;
+import io.quorate.core.statemachine.EndedLeases;
 
 /**
  * A record of the changes after a base.
  *
  * <pre>
  * 1 | key | value | create, mod revision, version | lease (8)    a write; version 0 for a deletion
- * 2 | lease (8) | TTL                                            before the first write with it
+ * 2 | lease (8) | TTL                                            before a write with it
  * 3 | time | revision                                            in order; by earlier releases
  * </pre>
  */
@@ -34,11 +35,13 @@ sealed interface HistoryRecord {
    * A lease that some of the next writes name.
    *
    * @param id its id
-   * @param ttl its time to live when the part was made, in seconds; or {@link #ENDED}
+   * @param ttl its time to live in seconds, or {@link #UNKNOWN}
    */
   record Lease(long id, long ttl) implements HistoryRecord {
-    /** The lease had ended, so its time to live is unknown. Format 1 has 60 instead. */
-    static final long ENDED = 0;
+    static final long UNKNOWN = EndedLeases.UNKNOWN_TTL;
+
+    /** What format 1 has instead. */
+    static final long UNKNOWN_IN_FORMAT_1 = 60;
 
     Bytes encode() {
       return new ByteWriter(32).put(2).putLong(id).putVarLong(ttl).toBytes();

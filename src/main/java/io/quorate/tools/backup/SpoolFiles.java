@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * exists only in memory, and vanish with the process, however that ends. Thread-safe.
  *
  * <pre>
- * revision (8) | length (4) | sealed: growth | the writes, see {@link HistoryRecord}
+ * revision (8) | length (4) | sealed: growth | leases and writes, see {@link HistoryRecord}
  * </pre>
  */
 public final class SpoolFiles implements AutoCloseable {
@@ -73,7 +73,8 @@ public final class SpoolFiles implements AutoCloseable {
     }
   }
 
-  private record Entry(Fingerprint growth, List<MvccKeyValue> pairs) {}
+  /** A revision, with the time to live of each lease that it names. */
+  record Entry(Fingerprint growth, List<MvccKeyValue> pairs, List<HistoryRecord.Lease> leases) {}
 
   /** An empty queue in {@code dir}, for the revisions after {@code after}. */
   public SpoolFiles(Path dir, long after) {
@@ -110,11 +111,13 @@ public final class SpoolFiles implements AutoCloseable {
    *
    * @param sum what the revisions so far have added to the fingerprint of all keys
    */
-  synchronized void add(List<MvccKeyValue> pairs, Fingerprint sum) throws BackupException {
+  synchronized void add(List<MvccKeyValue> pairs, List<HistoryRecord.Lease> leases, Fingerprint sum)
+      throws BackupException {
     checkOpen();
     long revision = pairs.get(0).modRevision();
     Check.that(revision > last, "revision %d follows %d", revision, last);
     ByteWriter out = new ByteWriter(1 << 14).putBytes(sum.encode());
+    leases.forEach(lease -> out.putBytes(lease.encode()));
     pairs.forEach(pair -> out.putBytes(new HistoryRecord.Write(pair).encode()));
     byte[] plain = out.toBytes().unsafeArray();
     byte[] sealed = seal.seal(revision, false, plain, plain.length);
@@ -242,8 +245,12 @@ public final class SpoolFiles implements AutoCloseable {
 
     /** The writes of the next revision; empty if it does not arrive {@code within} this time. */
     public Optional<List<MvccKeyValue>> next(Duration within) throws BackupException {
+      return nextEntry(within).map(Entry::pairs);
+    }
+
+    Optional<Entry> nextEntry(Duration within) throws BackupException {
       synchronized (SpoolFiles.this) {
-        return await(reached + 1, within) ? Optional.of(read().pairs()) : Optional.empty();
+        return await(reached + 1, within) ? Optional.of(read()) : Optional.empty();
       }
     }
 
@@ -294,12 +301,17 @@ public final class SpoolFiles implements AutoCloseable {
 
   private static Entry decode(byte[] plain) {
     ByteReader in = new ByteReader(Bytes.wrap(plain));
-    Fingerprint sum = Fingerprint.decode(in.getBytes());
-    List<MvccKeyValue> pairs = new ArrayList<>();
+    Entry entry =
+        new Entry(Fingerprint.decode(in.getBytes()), new ArrayList<>(), new ArrayList<>());
     while (!in.isAtEnd()) {
-      pairs.add(((HistoryRecord.Write) HistoryRecord.decode(in.getBytes())).pair());
+      HistoryRecord record = HistoryRecord.decode(in.getBytes());
+      if (record instanceof HistoryRecord.Lease lease) {
+        entry.leases().add(lease);
+      } else {
+        entry.pairs().add(((HistoryRecord.Write) record).pair());
+      }
     }
-    return new Entry(sum, pairs);
+    return entry;
   }
 
   @Override

@@ -168,7 +168,7 @@ class StateMachineTest {
     assertThat(granted.response())
         .isEqualTo(new CommandResponse.Granted(1, 7, StateMachineHarness.TTL_MIN_SECONDS));
     assertThat(machine.state().lease(7))
-        .isEqualTo(new ReplicatedLease(7, StateMachineHarness.TTL_MIN_SECONDS, 0));
+        .isEqualTo(new ReplicatedLease(7, StateMachineHarness.TTL_MIN_SECONDS, 0, 1));
   }
 
   @Test
@@ -184,7 +184,7 @@ class StateMachineTest {
     assertThat(machine.takeChanges()).containsExactly(new StateChange.LeaseCheckpointed(7, 20));
     machine.checkpoint();
     machine.restore();
-    assertThat(machine.state().leases()).containsExactly(new ReplicatedLease(7, 60, 20));
+    assertThat(machine.state().leases()).containsExactly(new ReplicatedLease(7, 60, 20, 1));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.quorate.base.SeededRandom;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
+import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.KvStoreHarness;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.SystemTable;
@@ -105,6 +106,23 @@ class SnapshotResumeTest {
     content.finish();
     receiver.store().install(content);
     return bytes;
+  }
+
+  @Test
+  void omitsEndedLeasesForAMemberOfAnEarlierRelease() throws IOException {
+    write(harness, random, 1);
+    KvStore rows = new KvStore(1, KvStore.NEVER_COMPACTED, 0);
+    rows.putTable(SystemTable.ENDED_LEASE, Bytes.utf8("k"), Bytes.utf8("v"));
+    sender.store().writeCheckpoint(rows.switchMemtable(), sender.store().meta());
+    Bytes present = SnapshotCodec.encodeLastRow(null);
+    assertThat(SnapshotCodec.decodeLastRow(present)).isEqualTo(Revision.START);
+    for (Bytes answer : List.of(Bytes.EMPTY, Bytes.wrap(new byte[] {5, 1}), present)) {
+      transferAll(reader(sender.store(), Revision.START).fittedTo(answer));
+      try (DiskView view = receiver.openView()) {
+        assertThat(view.get(SystemTable.ENDED_LEASE, Bytes.utf8("k")).isPresent())
+            .isEqualTo(answer.equals(present));
+      }
+    }
   }
 
   private StoreImport open(SnapshotReader reader) throws IOException {

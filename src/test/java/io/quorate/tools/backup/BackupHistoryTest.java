@@ -250,7 +250,8 @@ class BackupHistoryTest extends BackupFixture {
       revision = put("large" + i, "v".repeat(1 << 20));
     }
     try (ChangeSpool spool =
-        ChangeSpool.follow(client, new SpoolFiles(temp, revision), revision, 2 << 20)) {
+        ChangeSpool.follow(
+            client, _ -> List.of(), new SpoolFiles(temp, revision), revision, 2 << 20)) {
       client.delete(Delete.of(Interval.prefix("large"))).toCompletableFuture().join();
       SpoolFiles.Reader reader = spool.files().read(revision);
       assertThatThrownBy(() -> reader.next(WaitLimit.MAX))

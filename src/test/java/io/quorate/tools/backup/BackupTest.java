@@ -120,6 +120,7 @@ class BackupTest extends BackupFixture {
     Path withLease = temp.resolve("at-" + held).resolve("member/store");
     assertThat(table(withLease, SystemTable.LEASE)).isEqualTo(table(source, SystemTable.LEASE));
     assertThat(table(withLease, SystemTable.LEASE_KEY)).hasSize(1);
+    client.leases().revoke(lease).toCompletableFuture().join();
   }
 
   @Test

@@ -32,7 +32,7 @@ class SpoolFilesTest {
 
   private static void fill(SpoolFiles files, long to, int repeats) throws BackupException {
     for (long revision = files.last() + 1; revision <= to; revision++) {
-      files.add(pairs(revision, repeats), new Fingerprint(revision, 0));
+      files.add(pairs(revision, repeats), List.of(), new Fingerprint(revision, 0));
     }
   }
 

@@ -23,6 +23,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +42,9 @@ import picocli.CommandLine.Spec;
       ""
     })
 final class BackupRestoreCommand implements Callable<Integer> {
+  /** The longest TTL that a member grants. */
+  private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private TargetFlags target = new TargetFlags();
@@ -66,6 +70,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
       })
   private Optional<String> users = Optional.empty();
 
+  @Option(
+      names = "--lease-ttl",
+      paramLabel = "SECONDS",
+      description = "the TTL for leases whose own TTL the backups lack")
+  private Optional<Long> leaseTtl = Optional.empty();
+
   @Mixin private ChainFlags cluster = new ChainFlags();
 
   @Mixin private NewMember member = new NewMember();
@@ -85,7 +95,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
   }
 
   private long restoreSnapshot(Path file) throws BackupException {
-    for (String flag : List.of("--revision", "--time", "--users", "--backup", "--cluster-id")) {
+    for (String flag :
+        List.of("--revision", "--time", "--users", "--lease-ttl", "--backup", "--cluster-id")) {
       if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
         throw new BackupException(flag + " is not for a snapshot file");
       }
@@ -105,7 +116,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       note("restoring from the base " + point.chain().base().name());
       SnapshotSource base = rows.source(scratch.snapshot(), member.skipsHashCheck());
       return create(
-          new BackupSource(files, point, withUsers, base, this::note),
+          new BackupSource(files, point, withUsers, base, this::note).withUnknownTtl(leaseTtl()),
           listing.parts().stream().mapToLong(BackupPart::revision).max().orElseThrow(),
           cluster.isNamed() ? "" : " --backup " + point.chain().last().name());
     }
@@ -141,6 +152,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
       case "later" -> Optional.of(RestorePoint.Users.LATER);
       default -> throw new BackupException("--users is " + users.get() + ", not earlier or later");
     };
+  }
+
+  private OptionalLong leaseTtl() throws BackupException {
+    if (leaseTtl.filter(ttl -> ttl < 1 || ttl > TTL_SECONDS_MAX).isPresent()) {
+      throw new BackupException("--lease-ttl must be from 1 to " + TTL_SECONDS_MAX);
+    }
+    return leaseTtl.map(OptionalLong::of).orElse(OptionalLong.empty());
   }
 
   private RestorePoint point(PointSearch search) throws IOException {

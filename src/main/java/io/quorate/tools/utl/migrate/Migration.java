@@ -291,7 +291,8 @@ final class Migration implements AutoCloseable {
   private void followSource(long after) {
     close();
     SpoolFiles files = new SpoolFiles(workDir, after);
-    ChangeSpool spool = ChangeSpool.follow(from, files, ChangeSpool.NEVER, REVISION_BYTES_MAX);
+    ChangeSpool spool =
+        ChangeSpool.follow(from, _ -> List.of(), files, ChangeSpool.NEVER, REVISION_BYTES_MAX);
     feed = new Feed(after, spool, files.read(after));
   }
 
