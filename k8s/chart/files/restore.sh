@@ -24,6 +24,9 @@ if [ -e "$mark" ]; then
   exit 1
 fi
 
+# The mark in a temporary directory goes with the pod, so a bucket records the restore itself.
+case $target in "$claim" | "$claim"/*) ;; *) extra="--once=$cluster $extra" ;; esac
+
 # Fails now if the mark cannot be written.
 touch "$mark.part"
 rm -rf "$data/member.part"

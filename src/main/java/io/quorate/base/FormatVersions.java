@@ -59,6 +59,9 @@ public final class FormatVersions {
   /** The retention policy in a backup target. */
   public static final int BACKUP_RETENTION = 1;
 
+  /** The plan of a restore in a backup target. */
+  public static final int BACKUP_MANIFEST = 1;
+
   /** The forks of a store, in the store and in a backup target. */
   public static final int ANCESTRY = 1;
 

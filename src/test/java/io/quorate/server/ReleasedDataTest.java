@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
 import io.quorate.client.Interval;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Leases;
+import io.quorate.client.Range;
 import io.quorate.node.datadir.SnapshotRestore;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.storage.lmdb.Tampering;
@@ -20,6 +22,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -261,15 +264,50 @@ class ReleasedDataTest {
                 : "are good\n");
   }
 
+  /** Nothing records that the second cluster was restored from the first. */
   @Test
-  void saysThatATargetHasTheBackupsOfSeveralClusters() throws Exception {
+  void continuesListsAndRestoresATargetWithARestoreInItsPast() throws Exception {
+    ReleasedData.AT_05F8D7BE.unzip("restored.zip", dir);
+    Properties said = ReleasedData.AT_05F8D7BE.said("restored.txt");
     String target = "--target=" + dir.resolve("chain");
-    ReleasedData.AT_861DB583.unzip("chain.zip", dir);
-    assertThat(UtlRun.ok("backup", "verify", target)).doesNotContain("--cluster-id");
-    ReleasedData.AT_6BCEE727.unzip("chain.zip", dir);
-    assertThat(UtlRun.ok("backup", "verify", target)).contains("pass --cluster-id");
-    assertThat(UtlRun.of("backup", "restore", target, "--time=2027-01-03T00:00:00Z").text())
-        .contains("several clusters; choose with --cluster-id");
+    String former = "--time=" + said.getProperty("former");
+    try (TestMember member = TestMember.start(dir, "--name=m1", "--data-dir=" + dir);
+        Client client = client(member)) {
+      String endpoint = "127.0.0.1:" + member.clients();
+      String[] backUp = {"backup", target, "--endpoints=" + endpoint, "--base-every=876000h"};
+      get(client.put("config", "continued"));
+      assertThat(UtlRun.ok(backUp)).contains(".changes").doesNotContain(".base");
+
+      CtlRun refusal =
+          CtlRun.of(endpoint, "revert", "order", former, "--backup=" + dir.resolve("chain"));
+      assertThat(refusal.exit()).isOne();
+      String choice =
+          (refusal.out() + refusal.err()).replaceFirst("(?s).*\\nquorate ctl ([^\\n]*).*", "$1");
+      assertThat(CtlRun.of(endpoint, (choice + " --yes").split(" ")).exit()).isZero();
+      assertThat(get(client.get("order")).orElseThrow().valueText()).isEqualTo("42");
+    }
+    assertThat(UtlRun.ok("backup", "list", target).lines())
+        .filteredOn(line -> line.endsWith(".changes"))
+        .hasSize(2);
+    assertThat(UtlRun.ok("backup", "verify", target).lines())
+        .filteredOn(line -> line.endsWith("are good"))
+        .hasSize(2);
+    assertThat(UtlRun.of("backup", "restore", target, "--dry-run").text())
+        .contains("several timelines");
+    assertThat(restoredValues(target, former)).containsExactly("former", "42");
+    assertThat(restoredValues(target, "--time=" + said.getProperty("present")))
+        .containsExactly("present");
+  }
+
+  private List<String> restoredValues(String target, String time) throws Exception {
+    String restored = "--data-dir=" + Files.createTempDirectory(dir, "restored");
+    UtlRun.ok("backup", "restore", target, time, restored);
+    try (TestMember member = TestMember.start(dir, restored);
+        Client client = client(member)) {
+      return get(client.range(Range.of(Interval.all()))).kvs().stream()
+          .map(KeyValue::valueText)
+          .toList();
+    }
   }
 
   @Test

@@ -117,7 +117,7 @@ public final class SnapshotRestore {
     try (StoreSource.Opened source = open()) {
       return install(source);
     } catch (BadSnapshotException e) {
-      throw new DataDirException(e.getMessage());
+      throw (DataDirException) new DataDirException(e.getMessage()).initCause(e);
     } catch (IllegalArgumentException e) {
       // The format is that of a later version.
       throw new DataDirException("snapshot " + request.source().path() + " has " + e.getMessage());

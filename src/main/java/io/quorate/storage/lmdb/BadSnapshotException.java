@@ -11,6 +11,11 @@ public final class BadSnapshotException extends IOException {
     super(message);
   }
 
+  /** An exception with the message of {@code cause}. */
+  public BadSnapshotException(IOException cause) {
+    super(cause.getMessage(), cause);
+  }
+
   /** A row cannot be read, in the words of etcdutl. */
   public static BadSnapshotException ofRows(String damage) {
     return new BadSnapshotException(

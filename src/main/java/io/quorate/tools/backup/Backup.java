@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Ancestry;
 import io.quorate.client.Maintenance;
 import io.quorate.core.auth.AuthCodec;
 import io.quorate.core.auth.AuthState;
@@ -47,7 +48,7 @@ public final class Backup {
   private static final int ROUNDS_MAX = 20;
 
   /** How far the clock of another job may be ahead without a note. */
-  static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
+  public static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(1);
 
   /** The most bases within the interval of one that need no warning. */
   private static final int RECENT_BASES_MAX = 3;
@@ -60,6 +61,12 @@ public final class Backup {
   interface History {
     /** The id of the cluster, unsigned. */
     long clusterId() throws BackupException;
+
+    /** How the cluster came to its timeline; linearizable. */
+    Ancestry ancestry() throws BackupException;
+
+    /** Whether a member has never started, and so may yet have to be restored. */
+    boolean awaitsMember() throws BackupException;
 
     /** The time of the cluster; empty if it does not tell. */
     Optional<Instant> time();
@@ -183,8 +190,8 @@ public final class Backup {
   public BackupPart backUp(Retention.Flags flags) throws IOException {
     target.forget();
     checkClock(cluster.time());
-    long id = cluster.clusterId();
-    Expiry expiry = new Expiry(files, flags, notes);
+    long id = timeline();
+    Expiry expiry = new Expiry(files, cluster, flags, notes);
     Listing listing = files.listing();
     if (!listing.hasPolicy()) {
       losses.markEarlierLosses(listing, id);
@@ -194,7 +201,7 @@ public final class Backup {
     try {
       return run(expiry, isNew, true);
     } catch (BackupException.NotStored e) {
-      Expiry.Freed room = makeRoom(expiry, id, e);
+      Expiry.Freed room = makeRoom(expiry, e);
       notes.accept("trying again after this failure: " + e.getMessage());
       return run(expiry, isNew, room != Expiry.Freed.MADE_FOR_BASE);
     }
@@ -209,14 +216,14 @@ public final class Backup {
   }
 
   /** Deletes what is no longer needed; throws {@code refusal} if that is nothing. */
-  private Expiry.Freed makeRoom(Expiry expiry, long id, BackupException refusal)
-      throws IOException {
+  private Expiry.Freed makeRoom(Expiry expiry, BackupException refusal) throws IOException {
     AtomicBoolean hasDeleted = new AtomicBoolean();
     if (!Thread.currentThread().isInterrupted()) {
       try {
         files.deleteUnfinished(clock.instant(), notes.andThen(note -> hasDeleted.set(true)));
         // The refused file may have been a mark, without which its chain would expire.
-        losses.markBeforeBase(cluster.clusterId());
+        long id = timeline();
+        losses.markBeforeBase(id);
         Expiry.Freed room = expiry.makeRoom(id, clock.instant());
         if (room != Expiry.Freed.NONE || hasDeleted.get()) {
           return room;
@@ -226,6 +233,10 @@ public final class Backup {
       }
     }
     throw refusal;
+  }
+
+  private long timeline() throws BackupException {
+    return cluster.ancestry().timeline(cluster.clusterId());
   }
 
   private static Instant latest(List<BackupPart> parts) {
@@ -262,7 +273,7 @@ public final class Backup {
    * @return false after a warning that nothing can expire
    */
   public boolean expire(Retention.Flags flags, BackupPart added) throws IOException {
-    boolean isApplied = new Expiry(files, flags, notes).run(added, clock.instant());
+    boolean isApplied = new Expiry(files, cluster, flags, notes).run(added, clock.instant());
     if (added.isBase()) {
       files.deleteUnfinished(clock.instant(), notes);
     }
@@ -275,13 +286,12 @@ public final class Backup {
   }
 
   private BackupPart run(boolean mayContinue) throws IOException {
-    long id = cluster.clusterId();
-    List<BackupPart> parts = files.list();
-    Instant latest = latest(parts);
+    Listing listing = files.listing();
+    Instant latest = latest(listing.parts());
     if (latest.isAfter(clock.instant().plus(CLOCK_SKEW_MAX))) {
       notes.accept("the last backup is from " + latest + ", in the future; check the clocks");
     }
-    Optional<Chain> chain = Chain.newest(Chain.of(parts), id).filter(newest -> mayContinue);
+    Optional<Chain> chain = listing.newest(timeline()).filter(_ -> mayContinue);
     if (chain.isPresent()) {
       files.checkEncryption(chain.get().last());
       boolean isDue = !chain.get().base().time().isAfter(clock.instant().minus(baseEvery));
@@ -290,7 +300,7 @@ public final class Backup {
         long proved = changes.interruptions();
         Optional<Stored> added = addChanges(chain.get(), changes, latest, isDue);
         if (added.isPresent() && isDue) {
-          return addBase(id, changes, added, latest);
+          return addBase(changes, added, latest);
         }
         if (added.isPresent()) {
           onAdded.accept(added.get().part());
@@ -299,7 +309,7 @@ public final class Backup {
       }
     }
     try (Changes changes = cluster.follow(Long.MAX_VALUE)) {
-      return addBase(id, changes, Optional.empty(), latest);
+      return addBase(changes, Optional.empty(), latest);
     }
   }
 
@@ -329,8 +339,10 @@ public final class Backup {
     Set<BackupPart> known = Set.copyOf(before);
     // Only the newest chain and later ones can have grown.
     String newest =
-        Chain.newest(Chain.of(before), base.cluster())
-            .map(old -> old.base().chainName())
+        before.stream()
+            .filter(old -> old.isBase() && old.cluster() == base.cluster())
+            .max(BackupPart.IN_ORDER)
+            .map(BackupPart::chainName)
             .orElse("");
     return target.names(base.clusterName(), newest).stream()
         .map(BackupPart::parse)
@@ -496,6 +508,10 @@ public final class Backup {
   private Maintenance.Proof prove(BackupPart last, long revision, Fingerprint keys, long to)
       throws IOException {
     Optional<Maintenance.Proof> proof = cluster.continuation(revision, keys, to);
+    // After the proof, since the cluster may have been forced while the run waited for it.
+    if (timeline() != files.listing().timeline(last)) {
+      throw new BackupException.Discontinued("the cluster has begun a new timeline");
+    }
     if (proof.isEmpty()) {
       if (!files.listing().isMarked(last)) {
         losses.mark(last);
@@ -516,15 +532,23 @@ public final class Backup {
    * @param previous the end of the last chain, if {@code changes} follow it
    * @param latest the time of the last part before this run
    */
-  private BackupPart addBase(long id, Changes changes, Optional<Stored> previous, Instant latest)
+  private BackupPart addBase(Changes changes, Optional<Stored> previous, Instant latest)
       throws IOException {
     List<BackupPart> before = files.list();
-    losses.markBeforeBase(id);
+    long id = cluster.clusterId();
+    Ancestry ancestry = cluster.ancestry();
+    long timeline = ancestry.timeline(id);
+    losses.markBeforeBase(timeline);
     Stored base =
         bases.save(
             (revision, time, head, snapshot) -> {
-              losses.markIfBootstrappedAgain(id, head.incarnation());
-              return store(BackupPart.base(id, revision, after(latest, time)), head, snapshot);
+              if (timeline() != timeline) {
+                throw new BackupException("the cluster has begun a new timeline during the backup");
+              }
+              losses.markIfBootstrappedAgain(timeline, head.incarnation());
+              BackupPart part = BackupPart.base(id, revision, after(latest, time));
+              files.write(part, ancestry);
+              return store(part, head, snapshot);
             },
             clock,
             notes);

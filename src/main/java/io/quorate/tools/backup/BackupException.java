@@ -27,7 +27,7 @@ public class BackupException extends IOException {
   }
 
   /** The backups lack the time to live of a lease that has keys at the restored point. */
-  public static final class UnknownTtl extends BackupException {
+  static final class UnknownTtl extends BackupException {
     private static final long serialVersionUID = 1;
 
     UnknownTtl(int leases) {
@@ -37,16 +37,20 @@ public class BackupException extends IOException {
     }
   }
 
-  /** A part is not what was written, or not with this key. */
-  static final class Damaged extends BackupException {
+  /** A file is not what was written, or not with this key. */
+  public static final class Damaged extends BackupException {
     private static final long serialVersionUID = 1;
 
-    Damaged(String message) {
-      super(message);
+    private final String file;
+
+    /** The {@code fault} of {@code file}, in words that follow its name. */
+    public Damaged(String file, String fault) {
+      super(file + " " + fault);
+      this.file = file;
     }
 
-    Damaged(String message, Throwable cause) {
-      super(message, cause);
+    public String file() {
+      return file;
     }
   }
 

@@ -1,5 +1,8 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
+import io.quorate.base.Bytes;
 import io.quorate.base.FormatVersions;
 import io.quorate.platform.log.Progress;
 import java.io.IOException;
@@ -8,9 +11,13 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -50,13 +57,50 @@ public final class BackupFiles {
     return Listing.of(target.names());
   }
 
+  /** Lists the target, and reads the ancestry of each timeline from its first intact copy. */
+  public Catalog catalog(List<Fork> known) throws IOException {
+    Listing listing = listing();
+    Set<Long> read = new HashSet<>();
+    List<Fork> forks = new ArrayList<>(known);
+    for (BackupPart base :
+        listing.parts().stream().filter(BackupPart::isBase).sorted(BackupPart.IN_ORDER).toList()) {
+      Optional<String> name = listing.historyName(base);
+      if (name.isPresent() && !read.contains(listing.timeline(base))) {
+        Optional<String> hex = TextFile.read(target, name.get());
+        if (hex.isPresent()) {
+          read.add(listing.timeline(base));
+          forks.addAll(decode(name.get(), hex.get()).forks());
+        }
+      }
+    }
+    return new Catalog(listing, forks);
+  }
+
+  private static Ancestry decode(String name, String hex) throws BackupException {
+    try {
+      return Ancestry.decode(Bytes.wrap(HexFormat.of().parseHex(hex.strip())));
+    } catch (IllegalArgumentException e) {
+      throw new BackupException(name + " has " + e.getMessage(), e);
+    }
+  }
+
+  /** Stores the {@code ancestry} of a chain, which must precede its {@code base}. */
+  void write(BackupPart base, Ancestry ancestry) throws IOException {
+    if (!ancestry.forks().isEmpty()) {
+      TextFile.write(
+          target,
+          base.historyName(ancestry.timeline(base.cluster())),
+          HexFormat.of().formatHex(ancestry.encode().unsafeArray()) + "\n");
+    }
+  }
+
   /** The same parts, through another view of their target. */
   BackupFiles through(BackupTarget view) {
     return new BackupFiles(view, key);
   }
 
   /** The target, for the files that are not parts. */
-  BackupTarget target() {
+  public BackupTarget target() {
     return target;
   }
 
@@ -105,7 +149,7 @@ public final class BackupFiles {
       boolean hasHead = format.equals(format(FormatVersions.BACKUP_WITH_HEAD));
       if (!hasHead && !format.equals(format(FormatVersions.BACKUP))) {
         throw new BackupException.Damaged(
-            part.name() + " is not a backup file that this version supports");
+            part.name(), "is not a backup file that this version supports");
       }
       ChunkSeal seal =
           key.isEmpty()
@@ -174,26 +218,33 @@ public final class BackupFiles {
         long revision = write.pair().modRevision();
         if (revision != reached && revision != reached + 1) {
           throw new BackupException.Damaged(
-              part.name() + " has revision " + revision + " after revision " + reached);
+              part.name(), "has revision " + revision + " after revision " + reached);
         }
         reached = revision;
       }
     }
     if (reached != part.revision()) {
-      throw new BackupException.Damaged(part.name() + " ends at revision " + reached);
+      throw new BackupException.Damaged(part.name(), "ends at revision " + reached);
     }
   }
 
   /** Whether the target has {@code name} now, whatever an earlier listing says. */
-  boolean has(String name) throws IOException {
+  public boolean has(String name) throws IOException {
     return target.names(name, "").contains(name);
   }
 
-  /** Deletes {@code parts}, in their order. */
+  /** Deletes {@code parts}, in their order, and then the history files of their bases. */
   void delete(Collection<BackupPart> parts) throws IOException {
+    Listing listing = listing();
     for (BackupPart part : parts) {
       Progress.current().report("deleting " + part.name(), 0, 0);
       target.delete(part.name());
+    }
+    for (BackupPart base : parts.stream().filter(BackupPart::isBase).toList()) {
+      Optional<String> history = listing.historyName(base);
+      if (history.isPresent()) {
+        target.delete(history.get());
+      }
     }
   }
 

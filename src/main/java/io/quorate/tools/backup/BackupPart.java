@@ -7,6 +7,7 @@ import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,8 +31,8 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
   /** The order in which parts were made. */
   static final Comparator<BackupPart> IN_ORDER =
       Comparator.comparing(BackupPart::baseTime)
-          .thenComparingLong(BackupPart::after)
           .thenComparingLong(BackupPart::revision)
+          .thenComparingLong(BackupPart::after)
           .thenComparing(BackupPart::time);
 
   private static final DateTimeFormatter TIME =
@@ -46,8 +47,6 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
       Pattern.compile(
           "([0-9a-f]{16})-(\\d{8}T\\d{9}Z)-(\\d{1,18})"
               + "(?:\\.base|-(\\d{1,18})-(\\d{8}T\\d{9}Z)\\.changes)");
-
-  private static final Pattern MARK = Pattern.compile("[0-9a-f]{16}-\\d{8}T\\d{9}Z\\.lost");
 
   private static final int RADIX = 16;
 
@@ -94,7 +93,7 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
   }
 
   /** Whether these are changes without a write, which have only the users and a time. */
-  boolean isIdle() {
+  public boolean isIdle() {
     return after == revision;
   }
 
@@ -105,11 +104,11 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
 
   /** What the names of all files of this part's cluster begin with. */
   String clusterName() {
-    return "%016x-".formatted(cluster);
+    return HexFormat.of().toHexDigits(cluster) + "-";
   }
 
   /** What the names of all files of this part's chain begin with. */
-  String chainName() {
+  public String chainName() {
     return clusterName() + TIME.format(baseTime);
   }
 
@@ -118,8 +117,9 @@ public record BackupPart(long cluster, Instant baseTime, long after, long revisi
     return chainName() + ".lost";
   }
 
-  static boolean isMarkName(String name) {
-    return MARK.matcher(name).matches();
+  /** The name of the file with the ancestry of this part's chain, which is on {@code timeline}. */
+  String historyName(long timeline) {
+    return "%s-%016x.history".formatted(chainName(), timeline);
   }
 
   /** What that mark means, in one line. */

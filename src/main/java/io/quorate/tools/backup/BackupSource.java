@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -29,7 +28,6 @@ public final class BackupSource implements StoreSource {
   private final BackupPart users;
   private final List<BackupPart> changes;
   private final SnapshotSource base;
-  private final Consumer<String> notes;
   private boolean compacts = true;
   private OptionalLong unknownTtl = OptionalLong.empty();
 
@@ -37,17 +35,14 @@ public final class BackupSource implements StoreSource {
    * The store at {@code point}.
    *
    * @param users the backup whose users and roles it gets
-   * @param base how the base is checked. Its file is used if {@link #copy} has put the base there;
-   *     otherwise the base goes straight into the store
-   * @param notes gets a line that says which users the store has
    */
   public BackupSource(
       BackupFiles files,
       RestorePoint point,
       BackupPart users,
-      SnapshotSource base,
-      Consumer<String> notes) {
-    this(files, point, users, point.changes(), base, notes);
+      boolean skipsHash,
+      boolean skipsRows) {
+    this(files, point, users, point.changes(), skipsHash, skipsRows);
   }
 
   /** The same by way of {@code changes}, which may include all those without writes. */
@@ -56,14 +51,13 @@ public final class BackupSource implements StoreSource {
       RestorePoint point,
       BackupPart users,
       List<BackupPart> changes,
-      SnapshotSource base,
-      Consumer<String> notes) {
+      boolean skipsHash,
+      boolean skipsRows) {
     this.files = files;
     this.point = point;
     this.users = users;
     this.changes = changes;
-    this.base = base;
-    this.notes = notes;
+    this.base = new SnapshotSource(Path.of(point.chain().base().name()), skipsHash, skipsRows);
   }
 
   /** Keeps the revisions that the cluster has compacted since the base, for a reader of keys. */
@@ -114,29 +108,20 @@ public final class BackupSource implements StoreSource {
         Optional<AuthState> auth = files.head(users).map(PartHead::auth);
         ChainReplay replay = new ChainReplay(files, point, history, head, auth);
         replay.run(changes, compacts, unknownTtl, bytes -> progress.copied(bytes, 0));
-        notes.accept(
-            "users and roles are those of %s; authentication is %s"
-                .formatted(users.time(), history.auth().isEnabled() ? "enabled" : "disabled"));
         return digest.concat(replay.state());
       } catch (BackupException e) {
-        throw new BadSnapshotException(String.valueOf(e.getMessage()));
+        throw new BadSnapshotException(e);
       }
     }
 
     private Bytes writeBase(Path dir, Progress progress) throws IOException {
       BackupPart part = point.chain().base();
-      boolean isCopied = path().toFile().length() > 0;
-      Path file = isCopied ? path() : LmdbStore.createFirst(dir);
+      Path file = LmdbStore.createFirst(dir);
       try {
-        if (isCopied) {
-          try (Opened snapshot = base.open(progress)) {
-            return snapshot.writeTo(dir, progress);
-          }
-        }
         copy(files, part, file, bytes -> progress.copied(bytes, 0));
         return base.checkInPlace(dir, progress);
       } catch (BackupException e) {
-        throw new BadSnapshotException(String.valueOf(e.getMessage()));
+        throw new BadSnapshotException(e);
       } catch (BadSnapshotException e) {
         throw new BadSnapshotException(
             String.valueOf(e.getMessage()).replace(file.toString(), part.name()));

@@ -1,6 +1,5 @@
 package io.quorate.tools.backup;
 
-import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.log.ProgressBar;
@@ -15,7 +14,7 @@ public final class BackupTrial {
   private BackupTrial() {}
 
   /**
-   * Restores the last revision of {@code chain} in {@code workDir}, and deletes the result. Reads
+   * Restores {@code point}, the end of a chain, in {@code workDir}, and deletes the result. Reads
    * every row of the base and every part after it. Blocks.
    *
    * @param notes hears of the progress
@@ -23,15 +22,15 @@ public final class BackupTrial {
    * @throws BackupException if it cannot be restored
    */
   public static boolean restore(
-      BackupFiles files, Chain chain, Path workDir, Consumer<String> notes) throws IOException {
+      BackupFiles files, RestorePoint point, Path workDir, Consumer<String> notes)
+      throws IOException {
+    Chain chain = point.chain();
     try (ScratchFolder scratch = new ScratchFolder(workDir);
         ProgressBar bar = ProgressBar.inLines(notes, "restoring " + chain.base().name())) {
-      RestorePoint point = RestorePoint.endOf(chain);
-      SpaceCheck.checkRestore(files, point, workDir);
+      SpaceCheck.checkRestore(files, point, workDir, 1);
       // Then every row is read, and the parts have checksums of their own.
-      SnapshotSource base = new SnapshotSource(scratch.snapshot(), true);
       try (StoreSource.Opened source =
-          new BackupSource(files, point, chain.last(), chain.changes(), base, note -> {})
+          new BackupSource(files, point, chain.last(), chain.changes(), true, false)
               .withUnknownTtl(OptionalLong.of(1))
               .open(bar::show)) {
         source.writeTo(scratch.store(), bar::show);

@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +23,8 @@ import java.util.stream.Stream;
  *
  * @param base the base
  * @param changes the changes, in order
- * @param beyond a later part that cannot be restored, because one before it is missing
+ * @param beyond a later part that cannot be restored, because it is damaged, or one before it is
+ *     missing
  */
 public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPart> beyond) {
   /** Copies the list. */
@@ -31,44 +34,33 @@ public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPa
 
   /** The chains of {@code parts}, by the time of their bases. */
   public static List<Chain> of(Collection<BackupPart> parts) {
-    List<BackupPart> sorted = parts.stream().sorted(BackupPart.IN_ORDER).toList();
-    return sorted.stream().filter(BackupPart::isBase).map(base -> from(base, sorted)).toList();
+    return of(parts.stream().sorted(BackupPart.IN_ORDER).toList(), _ -> true);
   }
 
-  /** The chain that ends with {@code last}; empty if that, or a part before it, is missing. */
-  public static Optional<Chain> endingWith(BackupPart last, Collection<BackupPart> parts) {
-    return of(parts.stream().filter(part -> part.equals(last) || precedes(part, last)).toList())
-        .stream()
-        .filter(chain -> chain.last().equals(last))
-        .findAny();
+  /** The chains of those {@code sorted} parts that are intact. */
+  static List<Chain> of(List<BackupPart> sorted, Predicate<BackupPart> isIntact) {
+    return IntStream.range(0, sorted.size())
+        .filter(at -> sorted.get(at).isBase() && isIntact.test(sorted.get(at)))
+        .mapToObj(at -> from(sorted.get(at), sorted.subList(at + 1, sorted.size()), isIntact))
+        .toList();
   }
 
-  private static boolean precedes(BackupPart part, BackupPart last) {
-    return part.cluster() == last.cluster()
-        && part.baseTime().equals(last.baseTime())
-        && part.revision() <= last.after()
-        && !(last.isIdle() && part.isIdle() && part.time().isAfter(last.time()));
-  }
-
-  private static Chain from(BackupPart base, List<BackupPart> sorted) {
+  private static Chain from(
+      BackupPart base, List<BackupPart> rest, Predicate<BackupPart> isIntact) {
+    // Changes without a base concern the chain that would be restored in their place.
     List<BackupPart> later =
-        sorted.stream()
+        rest.stream()
             .filter(part -> part.cluster() == base.cluster())
-            .filter(part -> !part.baseTime().isBefore(base.baseTime()))
+            .takeWhile(part -> !(part.isBase() && isIntact.test(part)))
             .toList();
-    List<BackupPart> own =
-        later.stream()
-            .filter(part -> !part.isBase() && part.baseTime().equals(base.baseTime()))
-            .toList();
-    List<BackupPart> path = path(base, own);
-    long end = path.isEmpty() ? base.revision() : path.get(path.size() - 1).revision();
-    // Changes whose base is missing concern the chain that would be restored in their place.
+    List<BackupPart> path =
+        path(base, later.stream().filter(part -> !isAfter(part, base)).filter(isIntact).toList());
+    BackupPart end = path.isEmpty() ? base : path.getLast();
     return new Chain(
         base,
         path,
         later.stream()
-            .takeWhile(part -> !(part.isBase() && isAfter(part, base)))
-            .filter(part -> !part.isBase() && (part.revision() > end || isAfter(part, base)))
+            .filter(part -> isAfter(part, base) || part.revision() > end.revision())
             .findFirst());
   }
 
@@ -101,15 +93,8 @@ public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPa
     return path.subList(1, path.size());
   }
 
-  /** The newest chain of {@code cluster}. */
-  static Optional<Chain> newest(List<Chain> chains, long cluster) {
-    return chains.stream()
-        .filter(chain -> chain.base().cluster() == cluster)
-        .reduce((older, newer) -> newer);
-  }
-
   /** The base and the changes. */
-  List<BackupPart> parts() {
+  public List<BackupPart> parts() {
     return Stream.concat(Stream.of(base), changes.stream()).toList();
   }
 
@@ -121,11 +106,6 @@ public record Chain(BackupPart base, List<BackupPart> changes, Optional<BackupPa
   /** The last revision that can be restored. */
   public long revision() {
     return last().revision();
-  }
-
-  /** Whether {@code at} can be restored. */
-  public boolean contains(long at) {
-    return base.revision() <= at && at <= revision();
   }
 
   /** What is missing, in one line; empty if the last part is the last one that was made. */

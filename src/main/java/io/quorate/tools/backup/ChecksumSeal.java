@@ -32,7 +32,7 @@ final class ChecksumSeal implements ChunkSeal {
     int length = sealed.length - Integer.BYTES;
     if (ByteBuffer.wrap(sealed).getInt(length) != checksum(index, isLast, sealed, length)) {
       throw new BackupException.Damaged(
-          part + " is damaged: chunk " + index + " has a wrong checksum");
+          part, "is damaged: chunk " + index + " has a wrong checksum");
     }
     return Arrays.copyOf(sealed, length);
   }

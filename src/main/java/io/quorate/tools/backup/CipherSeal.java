@@ -44,7 +44,7 @@ final class CipherSeal implements ChunkSeal {
       return cipher(Cipher.DECRYPT_MODE, index, isLast).doFinal(sealed);
     } catch (GeneralSecurityException e) {
       throw new BackupException.Damaged(
-          part + " cannot be decrypted: the key is wrong, or chunk " + index + " was altered", e);
+          part, "cannot be decrypted: the key is wrong, or chunk " + index + " was altered");
     }
   }
 

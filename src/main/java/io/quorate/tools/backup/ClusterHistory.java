@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.client.Auth;
@@ -84,6 +85,30 @@ public final class ClusterHistory implements Backup.History {
   }
 
   @Override
+  public Ancestry ancestry() throws BackupException {
+    try {
+      return Ancestry.decode(call(() -> clients.patient().maintenance().ancestry()))
+          .of(clusterId());
+    } catch (BackupException e) {
+      if (isUnimplemented(e)) {
+        return Ancestry.NONE;
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isUnimplemented(BackupException e) {
+    return e.getCause() instanceof ClientException.Refused refusal
+        && refusal.code() == EtcdError.Code.UNIMPLEMENTED;
+  }
+
+  @Override
+  public boolean awaitsMember() throws BackupException {
+    return call(() -> clients.quick().cluster().members()).stream()
+        .anyMatch(member -> member.clientUrls().isEmpty());
+  }
+
+  @Override
   public Optional<Instant> time() {
     try {
       return Optional.of(call(() -> clients.quick().maintenance().time()));
@@ -130,8 +155,7 @@ public final class ClusterHistory implements Backup.History {
       if (e.getCause() instanceof ClientException.Compacted) {
         throw new BackupException.Discontinued("revision " + after + " is compacted", e);
       }
-      if (e.getCause() instanceof ClientException.Refused refusal
-          && refusal.code() == EtcdError.Code.UNIMPLEMENTED) {
+      if (isUnimplemented(e)) {
         throw new BackupException.Discontinued(
             "a member cannot prove its history; upgrade all members", e);
       }

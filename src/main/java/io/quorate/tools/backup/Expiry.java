@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Ancestry;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -12,7 +13,8 @@ import java.util.stream.Collectors;
  * Stores the retention policy of a target, and deletes the chains that have expired by it. All
  * methods block.
  */
-record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) {
+record Expiry(
+    BackupFiles files, Backup.History cluster, Retention.Flags flags, Consumer<String> notes) {
   private static final String NO_POLICY =
       "Warning: no backup is deleted yet: the target has no retention policy; run one backup with"
           + " --keep or --keep-for";
@@ -56,10 +58,11 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
       return false;
     }
     Listing listing = files.listing();
-    List<BackupPart> expired = without(added, expired(policy.get(), listing, added.cluster(), now));
+    long timeline = listing.timeline(added);
+    List<BackupPart> expired = without(added, expired(policy.get(), timeline, now));
     if (!added.isBase() && !expired.isEmpty() && policy.get().chains() == 1) {
       // Only a base that this run has not read would be left.
-      expired = sparing(newestIntact(listing.chains(added.cluster())), expired);
+      expired = sparing(newestIntact(listing.chains(timeline)), expired);
     }
     delete(expired, policy.get());
     return true;
@@ -70,8 +73,8 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
    * yet, so the newest chain that can be read to its end stays. The policy is stored only
    * afterwards, since even that may not fit.
    */
-  Freed makeRoom(long cluster, Instant now) throws IOException {
-    List<Chain> chains = files.listing().chains(cluster);
+  Freed makeRoom(long timeline, Instant now) throws IOException {
+    List<Chain> chains = Chain.of(inherited(timeline));
     if (chains.isEmpty() || isInFuture(chains.get(chains.size() - 1).last(), now)) {
       return Freed.NONE;
     }
@@ -81,12 +84,12 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
       return Freed.NONE;
     }
     Retention policy = flags.applyTo(known.orElse(Retention.DEFAULT));
-    List<BackupPart> expired = expired(policy, files.listing(), cluster, now);
+    List<BackupPart> expired = expired(policy, timeline, now);
     Optional<Chain> intact = expired.isEmpty() ? Optional.empty() : newestIntact(chains);
     if (!delete(sparing(intact, expired), policy)) {
       return Freed.NONE;
     }
-    return intact.equals(Chain.newest(chains, cluster)) ? Freed.MADE : Freed.MADE_FOR_BASE;
+    return intact.equals(Optional.of(chains.getLast())) ? Freed.MADE : Freed.MADE_FOR_BASE;
   }
 
   /** Its time is then that of an earlier part, so the backups of many days would count as one. */
@@ -98,11 +101,20 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
     return isAhead;
   }
 
-  private static List<BackupPart> expired(
-      Retention policy, Listing listing, long cluster, Instant now) {
-    return policy.expired(listing.parts(), cluster, now).stream()
+  private List<BackupPart> expired(Retention policy, long timeline, Instant now)
+      throws IOException {
+    Listing listing = files.listing();
+    return policy.expired(inherited(timeline), now).stream()
         .filter(part -> !listing.isMarked(part))
         .toList();
+  }
+
+  /** The policy spans the ancestors of the cluster, unless a member may still need their files. */
+  private List<BackupPart> inherited(long timeline) throws IOException {
+    Listing listing = files.listing();
+    boolean isAlone = listing.parts().stream().allMatch(part -> listing.timeline(part) == timeline);
+    Ancestry ancestry = isAlone || cluster.awaitsMember() ? Ancestry.NONE : cluster.ancestry();
+    return new Catalog(listing, ancestry.forks()).inherited(timeline);
   }
 
   /** Without an intact chain, any of the others may be the best that is left. */
@@ -193,7 +205,7 @@ record Expiry(BackupFiles files, Retention.Flags flags, Consumer<String> notes) 
    */
   private boolean isOutdated(List<BackupPart> expired) throws IOException {
     BackupPart newest = expired.get(expired.size() - 1);
-    for (Chain chain : files.listing().chains(newest.cluster())) {
+    for (Chain chain : files.listing().chains(files.listing().timeline(newest))) {
       BackupPart base = chain.base();
       if (base.time().isBefore(newest.baseTime())
           && !expired.contains(base)

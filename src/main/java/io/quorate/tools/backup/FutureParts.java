@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -45,6 +46,11 @@ record FutureParts(BackupFiles files, LostWrites losses, Instant now) {
                 part.after(),
                 part.revision(),
                 present.apply(part.time()));
+        Optional<String> history = listing.historyName(part).filter(_ -> part.isBase());
+        if (history.isPresent()) {
+          String lines = TextFile.read(files.target(), history.get()).orElse("");
+          TextFile.write(files.target(), copy.historyName(listing.timeline(part)), lines);
+        }
         long bytes = files.target().sizes(part.name()).getOrDefault(part.name(), 0L);
         try (PartReader reader = files.read(part)) {
           files.write(

@@ -9,9 +9,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Marks the chains with writes that the cluster has lost, since no later backup replaces them. The
- * evidence soon passes: the cluster reaches the same revisions again, and compacts them. A mark is
- * a file of which only the name counts. All methods block.
+ * Marks the chains of a timeline with writes that it has lost without a fork, as with volumes that
+ * were rolled back, since no later backup replaces them. The evidence soon passes: the cluster
+ * reaches the same revisions again, and compacts them. A mark is a file of which only the name
+ * counts. All methods block.
  */
 record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> notes) {
   /** Whether the history of the cluster contains the end of a chain. */
@@ -50,7 +51,7 @@ record LostWrites(BackupFiles files, Backup.History cluster, Consumer<String> no
    */
   void markIfBootstrappedAgain(long id, long incarnation) throws IOException {
     Listing listing = files.listing();
-    Optional<Chain> newest = Chain.newest(listing.chains(id), id);
+    Optional<Chain> newest = listing.newest(id);
     if (newest.isPresent()
         && newest.get().revision() > KvStore.FIRST_REVISION
         && !listing.isMarked(newest.get().base())

@@ -27,7 +27,7 @@ import java.util.List;
  * @param times those of its changes, as far as they are known
  * @param incarnation that of the cluster at its last revision
  */
-record PartHead(
+public record PartHead(
     Fingerprint start,
     Fingerprint end,
     long compacted,

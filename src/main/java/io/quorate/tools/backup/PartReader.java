@@ -27,7 +27,7 @@ final class PartReader implements AutoCloseable {
     this.from = from;
     this.head = hasHead ? next(PartHead::decode) : Optional.empty();
     if (hasHead && head.isEmpty()) {
-      throw new BackupException.Damaged(part + " is damaged: it is empty");
+      throw new BackupException.Damaged(part, "is damaged: it is empty");
     }
   }
 
@@ -65,12 +65,12 @@ final class PartReader implements AutoCloseable {
     }
     int size = length.length < Integer.BYTES ? -1 : ByteBuffer.wrap(length).getInt();
     if (size < 0 || size > RECORD_BYTES_MAX) {
-      throw new BackupException.Damaged(part + " is damaged: a record has a wrong length");
+      throw new BackupException.Damaged(part, "is damaged: a record has a wrong length");
     }
     try {
       return Optional.of(decode.apply(Bytes.wrap(from.readNBytes(size))));
     } catch (IllegalArgumentException e) {
-      throw new BackupException.Damaged(part + " is damaged: " + e.getMessage(), e);
+      throw new BackupException.Damaged(part, "is damaged: " + e.getMessage());
     }
   }
 

@@ -14,7 +14,6 @@ import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.undo.DeletionPage;
 import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.TimeSearch;
-import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.store.RestoredHistory;
 import io.quorate.tools.inspect.BadPointException;
@@ -51,9 +50,8 @@ public final class RestoredKeys implements Timeline, AutoCloseable {
   /** Restores {@code point}, with the revisions before it that its chain has. */
   public RestoredKeys(BackupFiles files, RestorePoint point, ScratchFolder scratch)
       throws IOException {
-    SpaceCheck.checkRestore(files, point, scratch.parent());
-    SnapshotSource base = new SnapshotSource(scratch.snapshot(), false);
-    this(new BackupSource(files, point, point.later(), base, note -> {}).uncompacted(), scratch);
+    SpaceCheck.checkRestore(files, point, scratch.parent(), 1);
+    this(new BackupSource(files, point, point.later(), false, false).uncompacted(), scratch);
   }
 
   /** The oldest revision. */

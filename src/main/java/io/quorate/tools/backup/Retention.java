@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -54,13 +53,11 @@ public record Retention(int chains, Duration age) {
   }
 
   /**
-   * The parts of {@code cluster} that have expired, in this order: each base before its changes, so
-   * that an interrupted deletion leaves no chain that looks shorter than it was. Changes without a
-   * base expire like a chain. Parts of other clusters never do: a cluster that was restored has a
-   * new id, and the backups of the old one are as valuable as before.
+   * Those of the {@code own} parts that have expired, in this order: each base before its changes,
+   * so that an interrupted deletion leaves no chain that looks shorter than it was. Changes without
+   * a base expire like a chain.
    */
-  List<BackupPart> expired(Collection<BackupPart> parts, long cluster, Instant now) {
-    List<BackupPart> own = parts.stream().filter(part -> part.cluster() == cluster).toList();
+  List<BackupPart> expired(List<BackupPart> own, Instant now) {
     List<Chain> all = Chain.of(own);
     if (all.size() < chains) {
       return List.of();

@@ -52,21 +52,20 @@ final class SealedInput extends InputStream {
     isLast = length < 0;
     int sealed = Math.abs(length);
     if (sealed < seal.overheadBytes() || sealed > SealedOutput.CHUNK_BYTES + seal.overheadBytes()) {
-      throw new BackupException.Damaged(
-          part + " is damaged: chunk " + index + " has a wrong length");
+      throw new BackupException.Damaged(part, "is damaged: chunk " + index + " has a wrong length");
     }
     chunk = seal.open(index++, isLast, readFully(sealed));
     at = 0;
     Progress.current().reportBytes("reading " + part, (index - 1) * SealedOutput.CHUNK_BYTES, 0);
     if (isLast && from.read() >= 0) {
-      throw new BackupException.Damaged(part + " is damaged: there is trailing data");
+      throw new BackupException.Damaged(part, "is damaged: there is trailing data");
     }
   }
 
   private byte[] readFully(int length) throws IOException {
     byte[] bytes = from.readNBytes(length);
     if (bytes.length < length) {
-      throw new BackupException.Damaged(part + " is truncated");
+      throw new BackupException.Damaged(part, "is truncated");
     }
     return bytes;
   }

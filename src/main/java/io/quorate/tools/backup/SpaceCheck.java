@@ -41,18 +41,21 @@ public final class SpaceCheck {
     }
   }
 
-  /** Checks that {@code dir} has room for the base of {@code point} with all its changes. */
-  public static void checkRestore(BackupFiles files, RestorePoint point, Path dir)
+  /** Checks that {@code dir} has room for so many {@code stores} with {@code point}. */
+  public static void checkRestore(BackupFiles files, RestorePoint point, Path dir, int stores)
       throws IOException {
+    check(dir, stores * storeBytes(files, point), "the restore");
+  }
+
+  /** About the size of the store at {@code point}: that of its base with all its changes. */
+  public static long storeBytes(BackupFiles files, RestorePoint point) throws IOException {
     BackupPart base = point.chain().base();
     Map<String, Long> sizes = files.target().sizes(base.chainName());
-    long storeBytes =
-        sizes.getOrDefault(base.name(), 0L)
-            + point.changes().stream()
-                .filter(part -> part.revision() <= point.revision())
-                .mapToLong(part -> sizes.getOrDefault(part.name(), 0L))
-                .sum();
-    check(dir, storeBytes, "the restored store");
+    return sizes.getOrDefault(base.name(), 0L)
+        + point.changes().stream()
+            .filter(part -> part.revision() <= point.revision())
+            .mapToLong(part -> sizes.getOrDefault(part.name(), 0L))
+            .sum();
   }
 
   private static Path existing(Path dir) {

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.client.Client;
 import io.quorate.embedded.Quorate;
 import io.quorate.testkit.Folders;
+import io.quorate.tools.backup.plan.Planner;
+import io.quorate.tools.backup.plan.Request;
 import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -77,11 +79,16 @@ abstract class BackupFixture {
 
   /** The point of a moment in a chain. */
   RestorePoint pointAt(Instant moment) throws IOException {
-    Listing listing = files().listing();
-    try (ScratchFolder scratch = new ScratchFolder(temp)) {
-      return new PointSearch(files(), listing, Chain.of(listing.parts()), false, scratch)
-          .atTime(moment);
-    }
+    Request request =
+        new Request(
+            new Request.Time(moment),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(Request.ANY),
+            Optional.empty());
+    return new Planner(files().catalog(List.of()), new PartContents(files(), temp), Instant.now())
+        .plan(request)
+        .point();
   }
 
   /** Returns the beginning of a second in which nothing has been written yet. */

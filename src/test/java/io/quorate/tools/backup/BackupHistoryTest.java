@@ -167,7 +167,7 @@ class BackupHistoryTest extends BackupFixture {
     String dir = "--data-dir=" + temp.resolve("data");
     assertThat(run("backup", "verify", to)).isEqualTo(1);
     assertThat(run("backup", "restore", to, dir)).isEqualTo(1);
-    assertThat(text.toString()).contains("is missing; --backup " + base.name());
+    assertThat(text.toString()).contains("is missing", "--backup=" + base.name());
     assertThat(run("backup", "restore", to, dir, "--backup=" + base.name())).isZero();
     backUp();
     assertThat(text.toString()).startsWith("starting a new base: a part before ");
@@ -184,7 +184,7 @@ class BackupHistoryTest extends BackupFixture {
     String to = "--target=" + backups;
     assertThat(run("backup", "restore", to, "--data-dir=" + temp.resolve("1"))).isZero();
     assertThat(text.toString())
-        .contains("from the base " + newest.name(), "add --backup " + newest.name());
+        .contains("files:    " + newest.name(), "add --backup " + newest.name());
     String identity = Files.readString(temp.resolve("1/member/identity"));
     String bump =
         "--bump-revision=" + text.toString().replaceFirst("(?s).* --bump-revision (\\d+).*", "$1");
@@ -194,10 +194,26 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(run("backup", "restore", to, bump, "--data-dir=" + temp.resolve("2"))).isZero();
     assertThat(temp.resolve("2/member/identity")).content().isNotEqualTo(identity);
     String named = "--backup=" + newest.name();
-    assertThat(run("backup", "restore", to, named, bump, "--data-dir=" + temp.resolve("3")))
+    assertThat(
+            run(
+                "backup",
+                "restore",
+                to,
+                named,
+                bump,
+                "--users=earlier",
+                "--data-dir=" + temp.resolve("3")))
         .isZero();
     assertThat(temp.resolve("3/member/identity")).content().isEqualTo(identity);
-    assertThat(run("backup", "restore", to, named, "--data-dir=" + temp.resolve("4"))).isZero();
+    assertThat(
+            run(
+                "backup",
+                "restore",
+                to,
+                named,
+                "--users=earlier",
+                "--data-dir=" + temp.resolve("4")))
+        .isZero();
     assertThat(temp.resolve("4/member/identity")).content().isNotEqualTo(identity);
   }
 
@@ -288,16 +304,15 @@ class BackupHistoryTest extends BackupFixture {
     for (int revision = 1; revision <= 3; revision++) {
       String dir = "--data-dir=" + temp.resolve("at-" + revision);
       String at = "--revision=" + revision;
-      if (revision == 2) {
+      if (revision < 3) {
         assertThat(run("backup", "restore", "--target=" + backups, dir, at)).isOne();
-        assertThat(text.toString()).endsWith("add --users earlier or --users later\n");
-        assertThat(run("backup", "restore", "--target=" + backups, dir, at, "--users=later"))
+        assertThat(text.toString()).contains("--users=earlier", "--users=latest");
+        assertThat(run("backup", "restore", "--target=" + backups, dir, at, "--users=latest"))
             .isZero();
       } else {
         assertThat(run("backup", "restore", "--target=" + backups, dir, at)).isZero();
       }
-      assertThat(text.toString())
-          .contains("authentication is " + (revision == 1 ? "disabled" : "enabled"));
+      assertThat(text.toString()).contains("authentication is enabled");
     }
   }
 
@@ -359,7 +374,7 @@ class BackupHistoryTest extends BackupFixture {
     String dir = "--data-dir=" + temp.resolve("d");
     assertThat(run("backup", "restore", "--target=" + backups, dir)).isOne();
     assertThat(text.toString())
-        .contains("--cluster-id " + own.clusterText(), "--cluster-id " + other.clusterText());
+        .contains("--backup=" + own.clusterName(), "--backup=" + other.name());
     assertThat(restoreCluster(own, "d", "")).isZero();
     String said = text.toString();
     assertThat(said).endsWith("restored revision " + revision + "\n");
@@ -368,7 +383,7 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(hint).contains("--backup");
     assertThat(restoreCluster(own, "second", hint)).as(text::toString).isZero();
     assertThat(restoreCluster(other, "third", hint)).isOne();
-    assertThat(text.toString()).contains("is a backup of cluster " + own.clusterText());
+    assertThat(text.toString()).contains("was restored with other flags");
   }
 
   private int restoreCluster(BackupPart of, String dir, String flags) {

@@ -18,13 +18,16 @@ import io.quorate.core.auth.User;
 import io.quorate.core.mvcc.DiskView;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.server.TestMember;
 import io.quorate.storage.lmdb.LmdbStore;
+import io.quorate.tools.ctl.CtlRun;
 import io.quorate.tools.utl.UtlMain;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,11 +35,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -44,6 +49,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -51,14 +57,13 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 /**
  * The life of a cluster of one member and its backups, in a random order. It uses only commands and
  * the client, and notes every state that the cluster has had. A restore that exits with 0 must have
- * produced exactly the state that was asked for.
+ * produced exactly the state that was asked for. One with a single answer must not be refused, and
+ * any refusal must offer a command that works.
  */
 final class BackupScenario implements AutoCloseable {
   private static final long MAP_BYTES = 1L << 30;
   private static final String ROOT = "root";
-  private static final Pattern REFUSAL =
-      Pattern.compile(
-          "; (give|choose) |add --users |is missing|no backup with the name|the key is wrong");
+  private static final Pattern VALUE = Pattern.compile("value-\\d+;");
 
   private record Keys(long revision, List<KeyValue> pairs) {}
 
@@ -84,6 +89,9 @@ final class BackupScenario implements AutoCloseable {
    */
   private record Moment(Instant time, long cluster, List<State> states) {}
 
+  /** A restore, and the flags that it has printed for other members. */
+  private record Restored(Made made, List<String> flags, String cluster) {}
+
   private final Random random;
   private final Path temp;
   private final Path target;
@@ -98,7 +106,13 @@ final class BackupScenario implements AutoCloseable {
   private final Map<Moment, Made> backedUp = new LinkedHashMap<>();
   private final Set<Long> wipedClusters = new HashSet<>();
   private final List<Long> leases = new ArrayList<>();
+  private final Map<Long, Long> ttls = new HashMap<>();
+  private final Set<Moment> covered = new HashSet<>();
+  private final List<Restored> restores = new ArrayList<>();
+
+  /** Whether a history has ended without a fork, or a file is lost. */
   private boolean wasEverDisturbed;
+
   private boolean isDisturbed = true;
   private long highestRevision;
   private Users users;
@@ -144,8 +158,10 @@ final class BackupScenario implements AutoCloseable {
     restoreRevision();
     restoreRevision();
     for (Moment moment : backedUp.keySet()) {
-      restoreMoment(moment, false);
+      restoreMoment(moment);
+      revert(moment);
     }
+    restoreLateMember();
     Made last = backups.getLast();
     utl("backup", "verify", "--target=" + target, "--work-dir=" + temp, keyOf(last));
     if (!output.contains(last.part().baseTime() + " are good")) {
@@ -177,7 +193,9 @@ final class BackupScenario implements AutoCloseable {
       restoreSnapshot();
     } else if (choice < 79) {
       restart();
-    } else if (choice < 83) {
+    } else if (choice < 81) {
+      rollBack();
+    } else if (choice < 84) {
       forceNewCluster();
     } else if (choice < 86) {
       loseVolume();
@@ -197,14 +215,20 @@ final class BackupScenario implements AutoCloseable {
   /** Anything may happen around the second that is wanted, which the next backup follows. */
   private void haveAccident() throws IOException {
     doSome();
-    get(client.put("k0", "v" + serial++));
+    get(client.put("accident", value()));
     long revision = state().keys().revision();
     Moment moment = noteMoment();
     write();
     doSome();
-    boolean isCovered = !isDisturbed && compacted <= revision;
+    if (!isDisturbed && compacted <= revision) {
+      covered.add(moment);
+    }
     backUp();
-    restoreMoment(moment, isCovered);
+    restoreMoment(moment);
+  }
+
+  private String value() {
+    return "value-" + serial++ + ";";
   }
 
   private void doSome() {
@@ -229,11 +253,13 @@ final class BackupScenario implements AutoCloseable {
 
   private void write() {
     String name = "k" + random.nextInt(6);
-    Put put = Put.of(name, "v" + serial++ + "x".repeat(random.nextInt(4) == 0 ? 600 : 0));
+    Put put = Put.of(name, value() + "x".repeat(random.nextInt(4) == 0 ? 6_000 : 0));
     switch (random.nextInt(8)) {
       case 0 -> get(client.delete(name));
       case 1 -> {
-        leases.add(get(client.leases().grant(Duration.ofHours(1))));
+        long ttl = 3_600L + serial;
+        leases.add(get(client.leases().grant(Duration.ofSeconds(ttl))));
+        ttls.put(leases.getLast(), ttl);
         get(client.put(put.withLease(leases.getLast())));
       }
       case 3 -> {
@@ -276,6 +302,9 @@ final class BackupScenario implements AutoCloseable {
       get(client.compact(revision, random.nextBoolean()));
       compacted = revision;
       steps.add("compact " + revision);
+      if (random.nextInt(4) == 0) {
+        get(client.maintenance().defragment());
+      }
     }
   }
 
@@ -333,9 +362,24 @@ final class BackupScenario implements AutoCloseable {
     start();
   }
 
-  private void forceNewCluster() throws Exception {
+  private void rollBack() throws Exception {
     copy(goBackTo(laggards).path(), dataDir);
     start("--force-new-cluster");
+  }
+
+  /** Goes on with the present directory, and with no revision that was used before. */
+  private void forceNewCluster() throws Exception {
+    wipedClusters.remove(get(client.cluster().id()));
+    long used = highestRevision;
+    close();
+    succeed("force-new-cluster", dataDir.toString());
+    start();
+    compacted = state().keys().revision();
+    isDisturbed = true;
+    steps.add("force a new cluster at " + compacted);
+    if (compacted <= used) {
+      faults.add("after revision %d, the forced cluster starts at %d".formatted(used, compacted));
+    }
   }
 
   private Copy goBackTo(List<Copy> copies) {
@@ -375,7 +419,7 @@ final class BackupScenario implements AutoCloseable {
     restoreLast();
   }
 
-  /** Deletes changes that others follow. */
+  /** Deletes or empties changes that others follow. */
   private void breakChain() throws IOException {
     BackupPart last = backups.getLast().part();
     for (Made made : backups) {
@@ -383,11 +427,16 @@ final class BackupScenario implements AutoCloseable {
       boolean isInside = !part.isBase() && !part.isIdle() && !part.equals(last);
       if (isInside && part.baseTime().equals(last.baseTime()) && unreachable.add(made)) {
         Files.delete(target.resolve(part.name()));
+        if (random.nextBoolean()) {
+          Files.createFile(target.resolve(part.name()));
+        }
         backups.stream()
             .filter(later -> later.part().baseTime().equals(part.baseTime()))
             .filter(later -> later.part().revision() >= part.revision())
             .forEach(unreachable::add);
-        disturb("delete " + part.name());
+        covered.removeIf(moment -> unreachable.contains(backedUp.get(moment)));
+        restores.removeIf(restore -> restore.made().part().baseTime().equals(part.baseTime()));
+        disturb("lose " + part.name());
         return;
       }
     }
@@ -399,8 +448,15 @@ final class BackupScenario implements AutoCloseable {
     if (unreachable.contains(made)) {
       return;
     }
+    boolean wasDisturbed = wasEverDisturbed;
     abandon("go on from " + made.part().name());
-    assertThat(restore(dataDir, made, "--backup=" + made.part().name())).as(output).isTrue();
+    wasEverDisturbed = wasDisturbed;
+    String named = "--backup=" + made.part().name();
+    assertThat(restore(dataDir, made, named, "--users=earlier")).as(output).isTrue();
+    String printed = output.replaceFirst("(?s).*, and add ([^\\n]*).*", "$1");
+    restores.add(
+        new Restored(
+            made, List.of((named + " --users=earlier " + printed).split(" ")), restoredCluster()));
     long used = highestRevision;
     users = made.state().users();
     start();
@@ -411,43 +467,94 @@ final class BackupScenario implements AutoCloseable {
     }
   }
 
+  private String restoredCluster() {
+    return output.replaceFirst("(?s).*restored member \\w+ of cluster (\\w+).*", "$1");
+  }
+
+  /** Whatever has happened since, the printed flags lead to the same cluster. */
+  private void restoreLateMember() {
+    for (Restored first : restores) {
+      if (!restore(next("late"), first.made(), first.flags().toArray(String[]::new))
+          || !restoredCluster().equals(first.cluster())) {
+        faults.add("a late member of %s gets %s".formatted(first.cluster(), output));
+      }
+    }
+  }
+
   private void restoreLast() throws IOException {
     Made last = backups.getLast();
     List<State> wanted =
         wipedClusters.contains(last.part().cluster()) ? List.of() : List.of(last.state());
     check(last, wanted, !wasEverDisturbed);
-    check(last, wanted, !wasEverDisturbed, clusterOf(last));
   }
 
   private void restoreBackup(Made made) throws IOException {
     boolean isReachable = !unreachable.contains(made);
-    check(made, List.of(made.state()), isReachable, "--backup=" + made.part().name());
-    check(
-        made, List.of(made.state()), isReachable, "--time=" + made.part().time(), clusterOf(made));
+    for (String point : List.of("--backup=" + made.part().name(), "--time=" + made.part().time())) {
+      if (!check(made, List.of(made.state()), isReachable && hasLastingUsers(made), point)) {
+        check(made, List.of(made.state()), isReachable, point, "--users=earlier");
+      }
+    }
+  }
+
+  /** Whether all backups from {@code first} on show that the users have not changed. */
+  private boolean hasLastingUsers(Made first) {
+    return !wasEverDisturbed
+        && backups.subList(backups.indexOf(first), backups.size()).stream()
+            .allMatch(made ->
+                made.state().users() == first.state().users() && made.key().equals(first.key()));
   }
 
   /** If the users are in doubt, the keys must still be exact once they are chosen. */
-  private void restoreMoment(Moment moment, boolean isCovered) throws IOException {
+  private void restoreMoment(Moment moment) throws IOException {
     Made next = Objects.requireNonNull(backedUp.get(moment));
+    Made previous = backups.get(Math.max(0, backups.indexOf(next) - 1));
     String time = "--time=" + moment.time();
-    if (check(next, mixed(moment, moment.states()), false, time, clusterOf(next))) {
+    boolean isCovered = covered.contains(moment);
+    if (check(next, mixed(moment, moment.states()), isCovered && hasLastingUsers(previous), time)) {
       return;
     }
-    int index = backups.indexOf(next);
-    if (isCovered && backups.get(index - 1).state().users() == next.state().users()) {
-      faults.add("the restore fails: " + output);
-    }
-    check(
-        next,
-        mixed(moment, List.of(next.state())),
-        isCovered,
-        time,
-        clusterOf(next),
-        "--users=later");
+    // A cluster that has come back from a copy was live at the same time, for all the target knows.
+    String[] point =
+        wasEverDisturbed
+            ? new String[] {time, "--backup=" + next.part().name(), "--users=later"}
+            : new String[] {time, "--users=later"};
+    check(next, mixed(moment, List.of(next.state())), isCovered, point);
     if (isCovered) {
-      List<State> earlier = mixed(moment, List.of(backups.get(index - 1).state()));
-      check(next, earlier, true, time, clusterOf(next), "--users=earlier");
+      point[point.length - 1] = "--users=earlier";
+      check(next, mixed(moment, List.of(previous.state())), true, point);
     }
+  }
+
+  /** Gets one key back from the end of the second before {@code moment}. */
+  private void revert(Moment moment) {
+    get(client.put("accident", value()));
+    CtlRun run =
+        CtlRun.of(
+            "127.0.0.1:" + member.clients(),
+            "revert",
+            "accident",
+            "--user=root:root",
+            "--command-timeout=2m",
+            "--exact",
+            "--yes",
+            "--time=" + moment.time().minusSeconds(1),
+            "--backup=" + target,
+            "--work-dir=" + temp,
+            keyOf(Objects.requireNonNull(backedUp.get(moment))));
+    Optional<String> reverted = accidentIn(state());
+    if (run.exit() == 0
+        ? moment.states().stream().map(BackupScenario::accidentIn).noneMatch(reverted::equals)
+        : covered.contains(moment) && !wasEverDisturbed) {
+      faults.add("the revert to %s gives %s: %s".formatted(moment.time(), reverted, run));
+    }
+  }
+
+  private static Optional<String> accidentIn(State state) {
+    return state.keys().pairs().stream()
+        .filter(kv -> kv.key().utf8().equals("accident"))
+        .map(KeyValue::valueText)
+        .findAny();
   }
 
   private static List<State> mixed(Moment moment, List<State> withUsers) {
@@ -484,8 +591,15 @@ final class BackupScenario implements AutoCloseable {
       throws IOException {
     Path dir = next("restored");
     if (!restore(dir, made, flags)) {
-      if (mustRestore || !REFUSAL.matcher(output).find()) {
-        faults.add("the restore fails: " + output);
+      String refusal = output;
+      Optional<String> choice =
+          output.lines().filter(line -> line.startsWith("quorate utl ")).findFirst();
+      if (mustRestore
+          || !choice
+              .map(line -> utl(line.substring("quorate utl ".length()).split(" ")) == 0)
+              // All backups may have another key.
+              .orElse(backups.stream().anyMatch(other -> !other.key().equals(made.key())))) {
+        faults.add("the restore fails: " + refusal + output);
       }
       return false;
     }
@@ -501,13 +615,28 @@ final class BackupScenario implements AutoCloseable {
           || store.meta().compacted() != store.meta().revision()) {
         faults.add("%s uses revisions again: %s".formatted(List.of(flags), store.meta()));
       }
-      if (keys.pairs().stream()
-          .filter(kv -> kv.lease() != 0)
-          .anyMatch(kv -> disk.get(SystemTable.LEASE, Bytes.ofLong(kv.lease())).isEmpty())) {
-        faults.add("%s lacks a lease of %s".formatted(List.of(flags), keys));
-      }
+      checkLeasesAndDeadValues(keys, disk, LmdbStore.file(dir.resolve("member/store")));
     }
     return true;
+  }
+
+  private void checkLeasesAndDeadValues(Keys keys, DiskView disk, Path file) throws IOException {
+    for (KeyValue kv : keys.pairs()) {
+      Optional<Long> ttl =
+          disk.get(SystemTable.LEASE, Bytes.ofLong(kv.lease()))
+              .map(row -> ReplicatedLease.decode(kv.lease(), row).ttl());
+      if (kv.lease() != 0 && !ttl.equals(Optional.ofNullable(ttls.get(kv.lease())))) {
+        faults.add("the lease of %s has the TTL %s".formatted(kv.key(), ttl));
+      }
+    }
+    VALUE
+        .matcher(Files.readString(file, StandardCharsets.ISO_8859_1))
+        .results()
+        .map(MatchResult::group)
+        .filter(value -> keys.pairs().stream().noneMatch(kv -> kv.valueText().startsWith(value)))
+        .findAny()
+        .ifPresent(
+            dead -> faults.add("revision %d has the dead %s".formatted(keys.revision(), dead)));
   }
 
   private static List<KeyValue> pairs(DiskView disk) {

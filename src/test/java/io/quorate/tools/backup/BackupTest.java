@@ -276,7 +276,7 @@ class BackupTest extends BackupFixture {
                     "--time=" + moment.getKey(),
                     "--data-dir=" + temp.resolve("d")))
             .isOne();
-        assertThat(text.toString()).contains("--users earlier");
+        assertThat(text.toString()).contains("--users=earlier");
       } else {
         assertThat(restore(moment.getValue() - 2)).exists();
       }
@@ -294,7 +294,7 @@ class BackupTest extends BackupFixture {
     }
     assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + temp.resolve("d")))
         .isOne();
-    assertThat(text.toString()).startsWith("Error: the restored store needs 8.0 TB in ");
+    assertThat(text.toString()).contains("Error: the restore needs 8.0 TB in ");
   }
 
   @Test
@@ -315,15 +315,9 @@ class BackupTest extends BackupFixture {
     assertThat(table(restore(third), SystemTable.TIME))
         .hasSizeGreaterThanOrEqualTo(3)
         .isEqualTo(table(source(), SystemTable.TIME));
-    refused(
-        "no backup covers 2226-12-24T12:00:31Z; give a time from %s to %s"
-            .formatted(last().baseTime(), last().time()),
-        "backup",
-        "restore",
-        "--target=" + backups,
-        "--time=2226-12-24T12:00:31Z");
+    refusedRestore("no backup covers 2226-12-24T12:00:31Z", "--time=2226-12-24T12:00:31Z");
     assertThatThrownBy(() -> pointAt(Instant.EPOCH))
-        .hasMessageMatching("no backup covers 1970-01-01T00:00:00Z; give a time from .*");
+        .hasMessageStartingWith("no backup covers 1970-01-01T00:00:00Z");
   }
 
   @Test
@@ -397,10 +391,11 @@ class BackupTest extends BackupFixture {
   @Test
   void refusesBadInputInOneLine() {
     String to = "--target=" + backups;
+    String dir = "--data-dir=" + temp.resolve("d");
     refused("--target is required: the directory or bucket of the backups", "backup");
     refused("%s/none does not exist; create it first".formatted(backups), "backup", to + "/none");
-    refused("%s/none does not exist".formatted(backups), "backup", "restore", to + "/none");
-    refused("there is no backup", "backup", "restore", to);
+    refused("%s/none does not exist".formatted(backups), "backup", "restore", dir, to + "/none");
+    refused("there is no backup", "backup", "restore", dir, to);
     refused("there is no backup", "backup", "verify", to);
     refused("--keep is 0, but must be at least 1", "backup", to, "--keep=0");
     refused(
@@ -408,27 +403,33 @@ class BackupTest extends BackupFixture {
         "backup",
         to,
         "--every=1x");
-    long only = put("a", "1");
+    put("a", "1");
     backUp();
-    refused("--users is both, not earlier or later", "backup", "restore", to, "--users=both");
-    refused(
-        "no backup that can be restored was made at 2026-12-24T02:00:00.500Z; give a whole second",
-        "backup",
-        "restore",
-        to,
+    refusedRestore("no backup has the users and roles of --users both", "--users=both");
+    refusedRestore(
+        "2026-12-24T02:00:00.500Z is neither a whole second nor the time of a backup",
         "--time=2026-12-24T02:00:00.5Z");
-    refused(
-        "no backup contains revision 99999; give one from %d to %d".formatted(only, only),
-        "backup",
-        "restore",
-        to,
-        "--revision=99999");
+    refusedRestore("no backup contains revision 99999", "--revision=99999");
     refused(
         "--time is noon, but must have the form 2026-12-24T02:00:00Z or +01:00",
         "backup",
         "restore",
         to,
+        dir,
         "--time=noon");
+  }
+
+  private void refusedRestore(String why, String flag) {
+    assertThat(
+            run(
+                "backup",
+                "restore",
+                "--target=" + backups,
+                "--data-dir=" + temp.resolve("d"),
+                flag))
+        .isOne();
+    assertThat(text.toString())
+        .endsWith("\nError: " + why + "; choose one of the commands above\n");
   }
 
   private void refused(String why, String... args) {

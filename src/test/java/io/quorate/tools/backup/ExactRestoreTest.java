@@ -10,13 +10,17 @@ import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.RangeResult;
 import io.quorate.server.TestMember;
+import io.quorate.testkit.Folders;
+import io.quorate.tools.backup.plan.Manifest;
 import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,6 +95,15 @@ class ExactRestoreTest {
     return text;
   }
 
+  /** The flags that choose a state, in each command that a refusal offers. */
+  private static List<String> choices(String refusal) {
+    return refusal
+        .lines()
+        .filter(line -> line.startsWith("quorate utl backup restore "))
+        .map(line -> line.replaceFirst(".* --data-dir=\\S+ ", ""))
+        .toList();
+  }
+
   private long put(String key) {
     return get(client.put(key, "v" + key)).revision();
   }
@@ -110,7 +123,8 @@ class ExactRestoreTest {
     backUp();
     get(client.auth().deleteUser("app"));
     backUp();
-    assertThat(refused(revision)).contains("--users earlier or --users later");
+    assertThat(choices(refused(revision)))
+        .containsExactly(revision + " --users=earlier", revision + " --users=latest");
     assertThat(restored(revision, "--users=earlier")).contains("restored revision 2");
   }
 
@@ -165,9 +179,9 @@ class ExactRestoreTest {
     get(client.compact(put("c"), true));
     backUp();
     String text = refused("--time=" + moment);
-    assertThat(text).matches("Error: no backup covers \\S+; give a time from .* or from .*\n");
-    assertThat(restored("--time=" + text.replaceFirst("(?s).* to (\\S+) or .*", "$1")))
-        .endsWith("restored revision 2\n");
+    assertThat(text).contains("Error: no backup covers " + moment);
+    assertThat(restored(choices(text).getLast())).endsWith("restored revision 4\n");
+    assertThat(restored(choices(text).getFirst())).endsWith("restored revision 2\n");
   }
 
   @Test
@@ -184,8 +198,8 @@ class ExactRestoreTest {
     backUp();
 
     assertThat(refused("--time=" + moment)).contains("no backup covers");
-    assertThat(refused("--revision=2")).contains("twice; choose with --backup ");
-    restored(refused().replaceFirst("(?s).*? --time (\\S+) .*", "--time=$1"));
+    assertThat(refused("--revision=2")).contains("revision 2 may have been used twice");
+    restored(choices(refused()).getLast());
     replaceMember();
     assertThat(all().kvs()).singleElement().returns("va", kv -> kv.valueText());
   }
@@ -262,9 +276,126 @@ class ExactRestoreTest {
     Instant moment = BackupFixture.nextSecond();
     backUp();
     String time = "--time=" + moment;
-    assertThat(refused(time)).contains("add --users earlier or --users later");
-    assertThat(restored(time, "--users=earlier")).contains("are those of " + before);
-    assertThat(restored(time, "--users=later")).contains("are those of " + lastPart().time());
+    assertThat(choices(refused(time)))
+        .containsExactly(time + " --users=earlier", time + " --users=latest");
+    assertThat(restored(time, "--users=earlier")).contains("those of " + before);
+    assertThat(restored(time, "--users=later")).contains("those of " + lastPart().time());
+  }
+
+  @Test
+  void asksWhichUsersIfAPasswordWasChangedLongAfterThePoint() throws Exception {
+    get(client.auth().addUser("app", "leaked"));
+    backUp();
+    String time = "--time=" + BackupFixture.nextSecond();
+    backUp();
+    get(client.auth().changePassword("app", "changed"));
+    backUp();
+
+    assertThat(choices(refused(time)))
+        .containsExactly(time + " --users=earlier", time + " --users=latest");
+    assertThat(restored(time, "--users=latest")).contains("those of " + lastPart().time());
+  }
+
+  @Test
+  void aDryRunPrintsThePlanAndWritesNothing() throws Exception {
+    put("a");
+    backUp();
+    put("b");
+    put("c");
+    backUp();
+    List<String> before = Folders.names(target);
+
+    assertThat(restored("--revision=2", "--dry-run"))
+        .contains(
+            "point:    revision 2 ", "discards: revisions 3 to 4 ", "users: ", "space:    about ");
+    assertThat(dir()).doesNotExist();
+    assertThat(Folders.names(target)).isEqualTo(before);
+  }
+
+  @Test
+  void aLateMemberGetsTheStateOfTheFirstWhateverHasHappenedSince() throws Exception {
+    String members = "--initial-cluster=a=http://a:2380,b=http://b:2380";
+    put("a");
+    backUp();
+    String first = restored(members, "--name=a");
+    String id = first.replaceFirst("(?s).* --manifest (\\w+).*", "$1");
+    String printed = first.replaceFirst("(?s).*, and add ([^\n]*).*", "$1");
+    restored();
+    replaceMember();
+    get(client.auth().addRole("later"));
+    backUp();
+
+    assertThat(restored("--manifest=" + id, "--name=b")).contains(" of cluster " + id);
+    assertThat(refused("--manifest=" + id, "--name=b", "--revision=1"))
+        .contains("with other flags");
+    assertThat(
+            UtlRun.of(restore(target, "--manifest=" + id, "--name=b", members + ",c=http://c:2380"))
+                .text())
+        .contains("the flags or the files differ");
+    assertThat(dir().resolve("member")).doesNotExist();
+
+    // A copy of the target from before the restore has no manifest.
+    Files.delete(target.resolve(Manifest.name(Long.parseUnsignedLong(id, 16))));
+    assertThat(restored((members + " --name=b --users=earlier " + printed).split(" ")))
+        .contains(" of cluster " + id);
+  }
+
+  @Test
+  void oneCommandRestoresAllMembers() throws Exception {
+    put("a");
+    backUp();
+    String text = restored("--all-members", "--initial-cluster=a=http://a:2380,b=http://b:2380");
+
+    assertThat(Folders.names(dir())).containsExactlyInAnyOrder("a", "b");
+    assertThat(
+            Pattern.compile("restored member \\w+ of cluster (\\w+)")
+                .matcher(text)
+                .results()
+                .map(found -> found.group(1))
+                .toList())
+        .hasSize(2)
+        .satisfies(ids -> assertThat(ids.getFirst()).isEqualTo(ids.getLast()));
+    assertThat(refused("--all-members", "--initial-cluster=../a=http://a:2380"))
+        .contains("cannot name a directory");
+  }
+
+  @Test
+  void aLabelledRequestIsServedOnce() {
+    put("a");
+    backUp();
+    restored("--once=release");
+
+    String refusal = refused("--once=release");
+    restored("--once=release", "--revision=1");
+    restored("--once=release", refusal.strip().replaceFirst(".* add ", ""));
+  }
+
+  @Test
+  void damageInsideAFileLeadsToTheChoices() throws Exception {
+    put("a");
+    backUp();
+    String intact = "--backup=" + lastPart().name();
+    put("b");
+    backUp();
+    Path file = target.resolve(lastPart().name());
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(file, bytes);
+
+    String refusal = refused();
+    assertThat(refusal).contains("has a wrong checksum");
+    assertThat(choices(refusal)).containsExactly(intact);
+  }
+
+  @Test
+  void aBumpMustCancelTheWatchOfAClientThatHasSeenTheLastRevision() {
+    put("a");
+    backUp();
+    put("b");
+    backUp();
+
+    assertThat(refused("--revision=2", "--bump-revision=2")).contains("were already used");
+    restored("--revision=2", "--bump-revision=3");
   }
 
   @Test
@@ -295,8 +426,8 @@ class ExactRestoreTest {
     restored("--bump-revision=" + (1L << 60) / 1000);
     replaceMember();
     backUp();
-    assertThat(refused(first)).contains("was already used; correct the clock");
-    assertThat(refused(first, "--bump-revision=1000000000")).contains("was already used");
+    assertThat(refused(first)).contains("were already used; correct the clock");
+    assertThat(refused(first, "--bump-revision=1000000000")).contains("were already used");
     restored(first, "--bump-revision=0");
   }
 }

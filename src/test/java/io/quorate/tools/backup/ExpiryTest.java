@@ -56,7 +56,7 @@ class ExpiryTest {
     for (int i = 0; i < count; i++) {
       after(DAY).run();
     }
-    target.files.keySet().removeIf(BackupPart::isMarkName);
+    target.files.keySet().removeIf(name -> name.endsWith(".lost"));
   }
 
   private List<BackupPart> bases() {
@@ -273,6 +273,39 @@ class ExpiryTest {
     target.delete(old.get(3).markName());
     run(DAY, ONCE);
     assertThat(bases()).hasSize(2).startsWith(old.get(4));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void expiresTheChainsOfAnAncestorExceptForItsLostWrites(long newCluster) throws Exception {
+    addOldChains(4);
+    List<BackupPart> old = bases();
+    cluster.fork(7, newCluster, 3);
+    cluster.awaitsMember = true;
+    run(DAY, keep(1));
+    assertThat(bases()).hasSize(5);
+
+    cluster.awaitsMember = false;
+    run(DAY, ONCE);
+
+    assertThat(bases()).hasSize(3).startsWith(old.get(2), old.get(3));
+    assertThat(target.listing().marks()).isEmpty();
+    assertThat(target.files.keySet()).filteredOn(name -> name.endsWith(".history")).hasSize(1);
+  }
+
+  @Test
+  void aRunThatMeetsAForkDoesNotContinueTheChainOfTheParent() throws Exception {
+    addOldChains(1);
+    cluster.afterProof =
+        () -> {
+          cluster.afterProof = () -> {};
+          cluster.fork(7, cluster.id, cluster.revision());
+        };
+    after(Duration.ofMinutes(1)).run();
+
+    assertThat(target.listing().parts())
+        .extracting(target.listing()::timeline)
+        .containsExactly(1L, 7L);
   }
 
   @Test

@@ -1,5 +1,7 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Ancestry;
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.base.Bytes;
 import io.quorate.client.Maintenance;
 import io.quorate.core.auth.AuthCodec;
@@ -23,6 +25,8 @@ import java.util.function.Consumer;
 final class OneKeyCluster implements Backup.History, Backup.Bases {
   long id = 1;
   long compacted;
+  Ancestry ancestry = Ancestry.NONE;
+  boolean awaitsMember;
   Instant time = Instant.parse("2027-01-01T02:00:00Z");
   Runnable duringSnapshot = () -> {};
   Runnable afterProof = () -> {};
@@ -60,6 +64,26 @@ final class OneKeyCluster implements Backup.History, Backup.Bases {
   @Override
   public long clusterId() {
     return id;
+  }
+
+  /** Begins the timeline {@code timeline} at {@code revision}, without a bump. */
+  void fork(long timeline, long cluster, long revision) {
+    Ancestry.Cause cause = cluster == id ? Ancestry.Cause.FORCED_CLUSTER : Ancestry.Cause.RESTORE;
+    ancestry =
+        ancestry.with(
+            new Fork(timeline, cluster, ancestry.timeline(id), revision, revision, time, cause));
+    id = cluster;
+    returnTo(revision);
+  }
+
+  @Override
+  public Ancestry ancestry() {
+    return ancestry.of(id);
+  }
+
+  @Override
+  public boolean awaitsMember() {
+    return awaitsMember;
   }
 
   @Override

@@ -338,9 +338,10 @@ class RetentionYearTest {
       chains = Chain.of(listing.parts());
       if (isComplete) {
         List<Chain> own = own();
-        RestorePoint last = RestorePoint.endOf(own.get(own.size() - 1));
+        Chain last = own.getLast();
+        assertThat(last.gap()).isEmpty();
         assertThat(last.revision()).as("the last backup").isEqualTo(cluster.revision());
-        assertThat(states(last.chain())).contains(state);
+        assertThat(states(last)).contains(state);
         if (jobError.isZero() && clusterError.isZero()) {
           days.add(now.truncatedTo(DAYS));
           if (!isOldJob) {

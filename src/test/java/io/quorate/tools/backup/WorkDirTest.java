@@ -50,7 +50,8 @@ class WorkDirTest extends BackupFixture {
     Path work = Files.createDirectory(temp.resolve("work"));
     Chain chain = Chain.of(files().list()).getLast();
     ScratchFolder scratch = new ScratchFolder(work);
-    try (RestoredKeys keys = new RestoredKeys(files(), RestorePoint.endOf(chain), scratch)) {
+    try (RestoredKeys keys =
+        new RestoredKeys(files(), RestorePoint.of(chain, chain.last()), scratch)) {
       assertThat(keys.last()).isEqualTo(last);
       assertThat(scratch.snapshot()).isEmptyFile();
       BackupSource.copy(files(), chain.base(), scratch.snapshot(), bytes -> {});

@@ -282,7 +282,7 @@ class RevertTest {
     assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "--backup");
     assertThat(refusal(command + flags)).contains("is only for --backup");
     assertThat(refusal("revert f --time=2020-01-01T00:00Z --backup=" + backups + flags))
-        .contains("no backup covers", "give a time from");
+        .contains("no backup covers", "--backup-name=");
     assertThat(refusal(command + " --backup=" + backups + "/none"))
         .endsWith("none does not exist\n");
     ok(ok(command + " --backup=" + backups + flags).proposed());
@@ -306,7 +306,7 @@ class RevertTest {
     client.compact(put("unrelated=2"), true);
     utl(backUp);
     assertThat(refusal(revert)).contains("nothing to put back");
-    assertThat(refusal(revert + " --cluster-id=1")).contains("choose with --cluster-id ");
+    assertThat(refusal(revert + " --cluster-id=1")).contains("there is no backup of cluster 1");
     ok(revert + " --rev=" + before);
     assertThat(pairs("guess/")).containsExactly("guess/1=a", "guess/2=b", "guess/heartbeat=1");
   }

@@ -25,7 +25,8 @@ final class BackupFlags {
 
   static final List<Flag> OTHERS =
       List.of(
-          Flag.text("cluster-id", "read the backups of this cluster, not of the connected one"),
+          Flag.text("backup-name", "read this backup, and no later one"),
+          Flag.text("cluster-id", "read only the backups of this cluster"),
           Flag.text("encryption-key-file", "key of the backups"),
           Flag.text("s3-addressing-style", "path or virtual"),
           Flag.text("s3-cacert", "CAs of the S3 endpoint"),
@@ -50,14 +51,19 @@ final class BackupFlags {
 
   /** Restores the state at {@code time}, or else at {@code --rev}, or else at the end. */
   static KeyState open(
-      Flags flags, long clusterId, Optional<Instant> time, Scope scope, Consumer<String> notes) {
+      CommandText text,
+      long clusterId,
+      Optional<Instant> time,
+      Scope scope,
+      Consumer<String> notes) {
+    Flags flags = text.flags();
     List<String> passed = new ArrayList<>(List.of("--target=" + flags.text(TARGET.name())));
-    passed.addAll(flags.asArguments(OTHERS));
-    if (!flags.isGiven("cluster-id")) {
-      passed.add("--cluster-id=" + Long.toHexString(clusterId));
-    }
+    passed.add("--connected-cluster=" + clusterId);
+    flags
+        .asArguments(OTHERS)
+        .forEach(flag -> passed.add(flag.replaceFirst("^--backup-name", "--backup")));
     try {
-      return BackupReader.open(passed, time, flags.number("rev"), scope, notes);
+      return BackupReader.open(passed, time, flags.number("rev"), scope, text::fromBackup, notes);
     } catch (IOException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     }

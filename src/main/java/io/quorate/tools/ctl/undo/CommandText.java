@@ -68,6 +68,17 @@ record CommandText(Flags flags, List<String> arguments, List<String> scope) {
     return line(words);
   }
 
+  /** Previews the same revert from the backup that {@code point} chooses. */
+  String fromBackup(List<String> point) {
+    List<String> words = new ArrayList<>(given(List.of(BackupFlags.TARGET)));
+    given(BackupFlags.OTHERS).stream()
+        .filter(flag -> !flag.startsWith("--backup-name=") && !flag.startsWith("--cluster-id="))
+        .forEach(words::add);
+    words.addAll(point);
+    words.addAll(flags.isSet("exact") ? List.of("--exact") : List.of());
+    return line(words);
+  }
+
   /** Previews the reversal of a revert. */
   String undo(RevertWriter.Span span) {
     return line(List.of("--rev=" + span.before(), "--unchanged-since=" + span.after(), "--exact"));

@@ -219,7 +219,7 @@ public final class RevertCommand {
     try (KeyState past =
         isBackup
             ? BackupFlags.open(
-                flags, BlockingClient.await(client.cluster().id()), time, scope, output::note)
+                text, BlockingClient.await(client.cluster().id()), time, scope, output::note)
             : cluster.at(revision(connection))) {
       // After a restore, backups may have the same revision twice.
       String point =

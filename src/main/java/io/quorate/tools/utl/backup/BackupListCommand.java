@@ -1,11 +1,15 @@
 package io.quorate.tools.utl.backup;
 
 import io.quorate.tools.backup.BackupException;
+import io.quorate.tools.backup.BackupFiles;
+import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupTarget;
+import io.quorate.tools.backup.Catalog;
+import io.quorate.tools.backup.Catalog.Timeline;
 import io.quorate.tools.backup.Chain;
-import io.quorate.tools.backup.Listing;
-import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.PartContents;
 import io.quorate.tools.backup.RetentionFile;
+import io.quorate.tools.backup.plan.Planner;
 import io.quorate.tools.utl.flags.TimeSpan;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -14,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,8 +47,19 @@ final class BackupListCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
-      Listing listing = target.files(open).listing();
-      List<Chain> chains = Chain.of(listing.parts());
+      BackupFiles files = target.files(open);
+      Planner planner;
+      List<Chain> chains;
+      try {
+        planner = target.planner(files, List.of());
+        chains = planner.restorable();
+      } catch (BackupException e) {
+        // Scripts may have neither the key, nor a permission but to list.
+        Catalog names = new Catalog(files.listing(), List.of());
+        planner = new Planner(names, new PartContents(files, target.workDir()), Instant.now());
+        chains = planner.chains().toList();
+        note("Warning: only the names are checked: " + e.getMessage());
+      }
       out.printf(ROW, "CLUSTER", "FROM", "TO", "FIRST", "LAST", "PARTS", "BACKUP");
       for (Chain chain : chains) {
         out.printf(
@@ -56,38 +72,54 @@ final class BackupListCommand implements Callable<Integer> {
             1 + chain.changes().size(),
             chain.last().name());
       }
-      printRetention(open, listing, chains);
+      printNotes(open, planner.catalog());
       if (ageMax.isPresent()) {
-        checkAge(chains, TimeSpan.parse("--max-age", ageMax.get()));
+        checkAge(planner.catalog(), TimeSpan.parse("--max-age", ageMax.get()));
       }
       return 0;
     }
   }
 
-  /** Scripts read the table, and may have no permission but to list, so this only adds notes. */
-  private void printRetention(BackupTarget open, Listing listing, List<Chain> chains) {
-    PrintWriter err = spec.commandLine().getErr();
+  private void note(String line) {
+    spec.commandLine().getErr().println(line);
+  }
+
+  /** Scripts read the table, so all else is a note. */
+  private void printNotes(BackupTarget open, Catalog catalog) {
     try {
-      err.println(
-          RetentionFile.read(open, listing)
+      note(
+          RetentionFile.read(open, catalog.listing())
               .map(policy -> "the retention policy of the target is " + policy)
               .orElse("the target has no retention policy"));
     } catch (IOException e) {
-      err.println("Warning: " + e.getMessage());
+      note("Warning: " + e.getMessage());
     }
-    chains.stream()
-        .map(Chain::base)
-        .filter(listing::isMarked)
-        .forEach(base -> err.println(base.markText()));
-    chains.forEach(chain -> chain.gap().ifPresent(err::println));
+    Set<BackupPart> inherited =
+        catalog.newest().map(one -> Set.copyOf(catalog.inherited(one.id()))).orElse(Set.of());
+    for (Timeline timeline : catalog.timelines()) {
+      if (timeline.fork().isPresent() || catalog.timelines().size() > 1) {
+        note("timeline %s %s".formatted(Long.toHexString(timeline.id()), timeline.origin()));
+      }
+      for (BackupPart last : timeline.lasts()) {
+        catalog.obstacle(timeline, last).ifPresent(this::note);
+        if (catalog.listing().isMarked(last)) {
+          note(last.markText());
+        } else if (!inherited.contains(last)) {
+          note(
+              "%s* may have the only copy of some writes, and is kept until you delete it"
+                  .formatted(last.chainName()));
+        }
+      }
+    }
   }
 
-  private static void checkAge(List<Chain> chains, Duration most) throws BackupException {
-    Instant last = RestorePoint.end(chains);
-    Optional<String> gap = chains.getLast().gap();
-    if (gap.isPresent()) {
-      throw new BackupException(gap.get());
+  private static void checkAge(Catalog catalog, Duration most) throws BackupException {
+    Timeline newest = catalog.newest().orElseThrow(() -> new BackupException("there is no backup"));
+    Optional<String> obstacle = catalog.obstacle(newest, newest.last());
+    if (obstacle.isPresent()) {
+      throw new BackupException(obstacle.get());
     }
+    Instant last = newest.last().time();
     if (last.isAfter(Instant.now().plus(most))) {
       throw new BackupException("the last backup is from " + last + ", in the future");
     }

@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.platform.files.Compression;
@@ -7,10 +8,11 @@ import io.quorate.platform.log.ProgressBar;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.backup.PointSearch;
-import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.RestoredKeys;
 import io.quorate.tools.backup.ScratchFolder;
+import io.quorate.tools.backup.plan.Manifest;
+import io.quorate.tools.backup.plan.Refusal;
+import io.quorate.tools.backup.plan.Request;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.revert.DeletionStart;
@@ -22,14 +24,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Reads backups for {@code quorate ctl revert}, which passes on the flags of {@code backup}. */
 public final class BackupReader {
   @Mixin private TargetFlags target = new TargetFlags();
   @Mixin private ChainFlags cluster = new ChainFlags();
+
+  @Option(names = "--connected-cluster")
+  private long connected;
 
   private BackupReader() {}
 
@@ -52,12 +59,14 @@ public final class BackupReader {
    * @param time if empty, a positive {@code revision} counts, or else the last state of {@code
    *     scope}
    * @param flags each as {@code --name=value}
+   * @param command the command line of a revert that has other flags for its point
    */
   public static KeyState open(
       List<String> flags,
       Optional<Instant> time,
       long revision,
       Scope scope,
+      Function<List<String>, String> command,
       Consumer<String> notes)
       throws IOException {
     BackupReader reader =
@@ -66,15 +75,26 @@ public final class BackupReader {
         new Point(
             time, revision, copy -> DeletionStart.revisionInCopy(scope, copy, copy.last(), notes));
     Optional<Path> file = reader.target.file();
-    ScratchFolder scratch = new ScratchFolder(reader.target.workDir());
     try (ProgressBar bar = ProgressBar.inLines(notes, "reading the snapshot")) {
       if (file.isPresent()) {
-        return ofSnapshot(file.get(), point, scratch, notes);
+        return reader.inScratch(scratch -> ofSnapshot(file.get(), point, scratch, notes));
       }
       try (BackupTarget open = reader.target.open()) {
         return bar.progress()
-            .call(() -> reader.ofBackups(reader.target.files(open), point, scratch, notes));
+            .call(() -> reader.ofBackups(reader.target.files(open), point, command, notes));
       }
+    }
+  }
+
+  private interface Reading {
+    KeyState in(ScratchFolder scratch) throws IOException;
+  }
+
+  /** The result of {@code reading} closes the folder. */
+  private KeyState inScratch(Reading reading) throws IOException {
+    ScratchFolder scratch = new ScratchFolder(target.workDir());
+    try {
+      return reading.in(scratch);
     } catch (IOException | RuntimeException e) {
       scratch.close();
       throw e;
@@ -117,21 +137,42 @@ public final class BackupReader {
   }
 
   private KeyState ofBackups(
-      BackupFiles files, Point point, ScratchFolder scratch, Consumer<String> notes)
+      BackupFiles files,
+      Point point,
+      Function<List<String>, String> command,
+      Consumer<String> notes)
       throws IOException {
-    PointSearch search = cluster.search(files, files.listing(), scratch);
-    if (point.time().isEmpty() && point.revision() <= 0) {
-      RestorePoint latest = search.latest();
-      notes.accept(
-          "Reading the last backup, made at %s. It lacks later changes."
-              .formatted(TimeText.of(latest.later().time().getEpochSecond())));
-      return choose(new RestoredKeys(files, latest, scratch), point::in);
+    Request.Point wanted =
+        point
+            .time()
+            .<Request.Point>map(Request.EndOf::new)
+            .orElse(
+                point.revision() > 0
+                    ? new Request.Revision(point.revision())
+                    : new Request.Latest());
+    // The connected cluster may have been restored, and have no backup yet.
+    List<Fork> known = Manifest.of(connected, files).map(Manifest::fork).stream().toList();
+    try {
+      return target
+          .planner(files, known)
+          .execute(
+              cluster.request(wanted, Optional.of(Request.ANY), Optional.of(connected)),
+              plan -> {
+                boolean isLast = wanted instanceof Request.Latest;
+                notes.accept(
+                    isLast
+                        ? "Reading the last backup, made at %s. It lacks later changes."
+                            .formatted(TimeText.of(plan.point().later().time().getEpochSecond()))
+                        : "Reading revision %d from the backups..."
+                            .formatted(plan.point().revision()));
+                return inScratch(scratch ->
+                    choose(
+                        new RestoredKeys(files, plan.point(), scratch),
+                        isLast ? point::in : RestoredKeys::last));
+              });
+    } catch (Refusal e) {
+      e.commands(command).forEach(notes);
+      throw e;
     }
-    RestorePoint found =
-        point.time().isPresent()
-            ? search.atEndOf(point.time().get().getEpochSecond())
-            : search.atRevision(point.revision());
-    notes.accept("Reading revision %d from the backups...".formatted(found.revision()));
-    return choose(new RestoredKeys(files, found, scratch), RestoredKeys::last);
   }
 }

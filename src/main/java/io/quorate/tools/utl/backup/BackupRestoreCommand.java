@@ -1,30 +1,40 @@
 package io.quorate.tools.utl.backup;
 
-import io.quorate.node.datadir.SnapshotSource;
-import io.quorate.node.datadir.StoreSource;
+import io.quorate.base.Ancestry.Fork;
+import io.quorate.core.lease.LeaseLimits;
+import io.quorate.node.datadir.SnapshotRestore.ClusterFlags;
+import io.quorate.node.datadir.SnapshotRestore.NewTimeline;
 import io.quorate.node.etcdformat.AnySnapshot;
+import io.quorate.platform.process.ShellWords;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupSource;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.backup.Listing;
-import io.quorate.tools.backup.PointSearch;
 import io.quorate.tools.backup.RestorePoint;
-import io.quorate.tools.backup.ScratchFolder;
 import io.quorate.tools.backup.SpaceCheck;
+import io.quorate.tools.backup.plan.Manifest;
+import io.quorate.tools.backup.plan.Plan;
+import io.quorate.tools.backup.plan.Planner;
+import io.quorate.tools.backup.plan.Refusal;
+import io.quorate.tools.backup.plan.Request;
+import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,13 +47,19 @@ import picocli.CommandLine.Spec;
     description = {
       "Restores a revision or a point in time, or a snapshot file, into a data directory.",
       "The new cluster starts above all earlier revisions, so clients list their keys again.",
-      "Run it for each new member, with the flags that the member will start with.",
-      "The first run prints the flags that give the other members the same state.",
+      "Run it for each new member, with the flags that the member will start with, or once with",
+      "--all-members. The first run prints the flags that give the other members the same state.",
       ""
     })
 final class BackupRestoreCommand implements Callable<Integer> {
-  /** The longest TTL that a member grants. */
-  private static final long TTL_SECONDS_MAX = 9_000_000_000L;
+  private static final String MEMBERS = "--initial-cluster";
+  private static final String TOKEN = "--initial-cluster-token";
+  private static final String ONCE = "--once";
+  private static final String TTL = "--lease-ttl";
+
+  /** The flags that a choice replaces. */
+  private static final List<String> CHOOSING =
+      List.of("--revision", "--time", "--users", "--backup", "--cluster-id");
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -65,16 +81,36 @@ final class BackupRestoreCommand implements Callable<Integer> {
       names = "--users",
       paramLabel = "WHICH",
       description = {
-        "earlier or later: the backup whose users and roles to restore, if",
-        "they changed between the two backups around that point"
+        "whose users and roles to restore, if they have changed: those of the",
+        "backup that is earlier or later than the point, or of the latest one"
       })
   private Optional<String> users = Optional.empty();
 
   @Option(
-      names = "--lease-ttl",
+      names = TTL,
       paramLabel = "SECONDS",
       description = "the TTL for leases whose own TTL the backups lack")
   private Optional<Long> leaseTtl = Optional.empty();
+
+  @Option(names = "--dry-run", description = "print the plan, and write nothing")
+  private boolean isDryRun;
+
+  @Option(
+      names = "--all-members",
+      description = "restore each member of --initial-cluster, into DIR/NAME of --data-dir")
+  private boolean isWhole;
+
+  @Option(
+      names = "--manifest",
+      paramLabel = "ID",
+      description = "restore a member of this cluster ID exactly as its first member was restored")
+  private Optional<String> manifest = Optional.empty();
+
+  @Option(
+      names = ONCE,
+      paramLabel = "LABEL",
+      description = "fail if this point was restored from the target with this label before")
+  private Optional<String> once = Optional.empty();
 
   @Mixin private ChainFlags cluster = new ChainFlags();
 
@@ -89,86 +125,245 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   private void run() throws IOException {
     rows.check(!member.bump().equals(Optional.of(0L)));
+    member.checkDefaultBump();
+    if (!isDryRun) {
+      member.requireDataDir();
+    }
+    if (leaseTtl.filter(ttl -> ttl < 1 || ttl > LeaseLimits.TTL_SECONDS_MAX).isPresent()) {
+      throw new BackupException(TTL + " must be from 1 to " + LeaseLimits.TTL_SECONDS_MAX);
+    }
+    refuseTogether("--revision", "--time");
+    refuseTogether("--all-members", "--name", "--initial-advertise-peer-urls", "--manifest");
+    refuseTogether("--manifest", "--dry-run");
     Optional<Path> file = target.file();
-    long restored = file.isPresent() ? restoreSnapshot(file.get()) : restoreBackup();
-    spec.commandLine().getOut().println("restored revision " + restored);
+    if (file.isPresent()) {
+      restoreSnapshot(file.get());
+      return;
+    }
+    try (BackupTarget open = target.open()) {
+      BackupFiles files = target.files(open);
+      Request request = cluster.request(point(), users, Optional.empty());
+      Optional<Long> id = ChainFlags.id("--manifest", manifest);
+      Optional<Manifest> saved = id.isPresent() ? Manifest.of(id.get(), files) : Optional.empty();
+      if (saved.isPresent()) {
+        repeat(files, request, saved.get());
+      } else if (id.isPresent() && member.bump().isEmpty()) {
+        throw new BackupException(
+            "the target has no intact %s; repeat the first command, and add all that it printed"
+                .formatted(Manifest.name(id.get())));
+      } else {
+        decide(files, request, id);
+      }
+    } catch (Refusal e) {
+      e.commands(this::commandWith).forEach(this::note);
+      throw e;
+    }
   }
 
-  private long restoreSnapshot(Path file) throws BackupException {
+  private void restoreSnapshot(Path file) throws IOException {
     for (String flag :
-        List.of("--revision", "--time", "--users", "--lease-ttl", "--backup", "--cluster-id")) {
-      if (spec.commandLine().getParseResult().hasMatchedOption(flag)) {
+        Stream.concat(CHOOSING.stream(), Stream.of("--dry-run", "--manifest", ONCE, TTL))
+            .toList()) {
+      if (isGiven(flag)) {
         throw new BackupException(flag + " is not for a snapshot file");
       }
     }
-    return create(new AnySnapshot(file, member.skipsHashCheck(), rows.isSkipped()), 0, "");
+    Instant now = Instant.now();
+    Fork fork =
+        newCluster(Map.of())
+            .create(
+                new AnySnapshot(file, member.skipsHashCheck(), rows.isSkipped()),
+                new NewTimeline(
+                    OptionalLong.empty(), now, at -> NewCluster.bump(at, member.bump(), 0, now)),
+                _ -> {});
+    report(fork, bumpFlag(fork));
   }
 
-  private long restoreBackup() throws IOException {
-    try (BackupTarget open = target.open();
-        ScratchFolder scratch = new ScratchFolder(target.workDir())) {
-      BackupFiles files = target.files(open);
-      Listing listing = files.listing();
-      Optional<RestorePoint.Users> choice = choice();
-      RestorePoint point = point(cluster.search(files, listing, scratch));
-      BackupPart withUsers = point.users(files, choice);
-      SpaceCheck.checkRestore(files, point, member.dataDir());
-      note("restoring from the base " + point.chain().base().name());
-      SnapshotSource base = rows.source(scratch.snapshot(), member.skipsHashCheck());
-      return create(
-          new BackupSource(files, point, withUsers, base, this::note).withUnknownTtl(leaseTtl()),
-          listing.parts().stream().mapToLong(BackupPart::revision).max().orElseThrow(),
-          cluster.isNamed() ? "" : " --backup " + point.chain().last().name());
+  /** Makes the plan. A copy of the target may lack the manifest of the cluster {@code expected}. */
+  private void decide(BackupFiles files, Request request, Optional<Long> expected)
+      throws IOException {
+    if (once.isPresent() && expected.isEmpty()) {
+      checkOnce(files, request, once.get());
+    }
+    Planner planner = target.planner(files, List.of());
+    List<BackupPart> counted =
+        expected.isPresent() ? List.of() : planner.catalog().listing().parts();
+    long used = counted.stream().mapToLong(BackupPart::revision).max().orElse(0);
+    planner.execute(
+        request,
+        plan -> {
+          Instant now = Instant.now();
+          long bump = NewCluster.bump(plan.point().revision(), member.bump(), used, now);
+          PrintWriter to = isDryRun ? spec.commandLine().getOut() : spec.commandLine().getErr();
+          plan.lines(planner.catalog()).forEach(to::println);
+          to.println(
+              "space:    about %s for each member"
+                  .formatted(HumanBytes.of(SpaceCheck.storeBytes(files, plan.point()))));
+          if (!isDryRun) {
+            Fork fork =
+                create(
+                    files,
+                    newCluster(Map.of()),
+                    new Restore(
+                        plan.point(),
+                        plan.users(),
+                        new NewTimeline(OptionalLong.of(plan.timeline()), now, _ -> bump)),
+                    made -> {
+                      if (expected.isPresent()) {
+                        checkCluster(made, expected.get());
+                      } else {
+                        save(files, plan, made);
+                      }
+                    });
+            String named =
+                request.backup().isPresent()
+                    ? ""
+                    : " --backup " + plan.point().chain().last().name();
+            report(
+                fork,
+                expected.isPresent()
+                    ? ""
+                    : named + bumpFlag(fork) + " --manifest " + Long.toHexString(fork.cluster()));
+          }
+          return plan;
+        });
+  }
+
+  private void checkOnce(BackupFiles files, Request request, String label) throws IOException {
+    List<Manifest> all = Manifest.all(files.target());
+    for (Manifest earlier : all) {
+      if (label.equals(earlier.options().get(ONCE)) && earlier.hasPointOf(request)) {
+        throw new BackupException(
+            "this point was restored at %s, as cluster %s; to restore it again, add %s"
+                .formatted(
+                    earlier.fork().time(),
+                    Long.toHexString(earlier.fork().cluster()),
+                    ShellWords.quote(ONCE + "=" + label + "-" + (all.size() + 1))));
+      }
     }
   }
 
-  /**
-   * Returns the restored revision.
-   *
-   * @param used the highest revision in any backup
-   * @param same the flags that give other members the same source
-   */
-  private long create(StoreSource source, long used, String same) {
-    member.requireDataDir();
-    ClockBump bump = new ClockBump(member.bump(), used, Clock.systemUTC());
-    member.create(source, bump, "restoring", spec.commandLine().getErr());
-    String flags = same + (member.bump().isEmpty() ? " --bump-revision " + bump.skipped() : "");
-    if (!flags.isEmpty()) {
-      note("repeat this command for the other members, and add" + flags);
+  private void save(BackupFiles files, Plan plan, Fork fork) throws IOException {
+    Map<String, String> options = new HashMap<>();
+    options.put(MEMBERS, member.cluster().initialCluster());
+    options.put(TOKEN, member.cluster().token());
+    leaseTtl.ifPresent(ttl -> options.put(TTL, String.valueOf(ttl)));
+    once.ifPresent(label -> options.put(ONCE, label));
+    try {
+      Manifest.of(plan, fork, options).write(files.target());
+    } catch (BackupException e) {
+      if (once.isPresent()) {
+        throw e;
+      }
+      note("Warning: the manifest is not saved: " + e.getMessage());
     }
-    return bump.restored();
+  }
+
+  /** Restores another member of the cluster of {@code saved}. */
+  private void repeat(BackupFiles files, Request request, Manifest saved) throws IOException {
+    Fork fork = saved.fork();
+    long bump = fork.firstRevision() - fork.revision();
+    if (!saved.answers(request) || member.bump().orElse(bump) != bump) {
+      throw new BackupException(
+          "the cluster was restored with other flags; omit those for the point, users and bump");
+    }
+    leaseTtl = leaseTtl.or(() -> Optional.ofNullable(saved.options().get(TTL)).map(Long::valueOf));
+    NewTimeline timeline = new NewTimeline(OptionalLong.of(fork.parent()), fork.time(), _ -> bump);
+    Restore restore = new Restore(saved.point(), saved.users(), timeline);
+    report(
+        create(
+            files,
+            newCluster(saved.options()),
+            restore,
+            made -> checkCluster(made, fork.cluster())),
+        "");
+  }
+
+  private static void checkCluster(Fork made, long expected) throws BackupException {
+    if (made.cluster() != expected) {
+      throw new BackupException(
+          "the flags or the files differ from those from which cluster %s was restored"
+              .formatted(Long.toHexString(expected)));
+    }
+  }
+
+  private record Restore(RestorePoint point, BackupPart users, NewTimeline timeline) {}
+
+  private Fork create(
+      BackupFiles files, NewCluster into, Restore restore, NewCluster.Acceptance acceptance)
+      throws IOException {
+    SpaceCheck.checkRestore(files, restore.point(), member.dataDir(), into.members().size());
+    return into.create(
+        new BackupSource(
+                files, restore.point(), restore.users(), member.skipsHashCheck(), rows.isSkipped())
+            .withUnknownTtl(leaseTtl.stream().mapToLong(ttl -> ttl).findAny()),
+        restore.timeline(),
+        acceptance);
+  }
+
+  /** The members that the flags name, or else the {@code saved} ones. */
+  private NewCluster newCluster(Map<String, String> saved) {
+    ClusterFlags given = member.cluster();
+    BinaryOperator<String> or =
+        (flag, value) -> isGiven(flag) ? value : saved.getOrDefault(flag, value);
+    return new NewCluster(
+        new ClusterFlags(
+            given.name(),
+            or.apply(MEMBERS, given.initialCluster()),
+            or.apply(TOKEN, given.token()),
+            isGiven("--initial-advertise-peer-urls") ? given.advertised() : ""),
+        member.dataDir(),
+        isWhole,
+        spec.commandLine().getErr());
+  }
+
+  private String bumpFlag(Fork fork) {
+    return member.bump().isPresent()
+        ? ""
+        : " --bump-revision " + (fork.firstRevision() - fork.revision());
+  }
+
+  /** Ends a restore; the flags {@code same} give other members the same state. */
+  private void report(Fork fork, String same) {
+    if (!same.isEmpty() && !isWhole) {
+      note("repeat this command for the other members, and add" + same);
+    }
+    spec.commandLine().getOut().println("restored revision " + fork.revision());
+  }
+
+  /** This command, with {@code choice} in place of its own flags that choose a state. */
+  private String commandWith(List<String> choice) {
+    Stream<String> others =
+        spec.commandLine().getParseResult().matchedOptionsSet().stream()
+            .filter(option -> !CHOOSING.contains(option.longestName()))
+            .map(option ->
+                option.longestName()
+                    + (option.arity().max() == 0 ? "" : "=" + option.stringValues().getLast()));
+    return "quorate utl backup restore "
+        + ShellWords.join(Stream.concat(others, choice.stream()).toList());
+  }
+
+  private boolean isGiven(String flag) {
+    return spec.commandLine().getParseResult().hasMatchedOption(flag);
+  }
+
+  private void refuseTogether(String flag, String... others) throws BackupException {
+    for (String other : others) {
+      if (isGiven(flag) && isGiven(other)) {
+        throw new BackupException(flag + " and " + other + " are mutually exclusive");
+      }
+    }
   }
 
   private void note(String line) {
     spec.commandLine().getErr().println(line);
   }
 
-  private Optional<RestorePoint.Users> choice() throws BackupException {
-    if (users.isEmpty()) {
-      return Optional.empty();
-    }
-    return switch (users.get()) {
-      case "earlier" -> Optional.of(RestorePoint.Users.EARLIER);
-      case "later" -> Optional.of(RestorePoint.Users.LATER);
-      default -> throw new BackupException("--users is " + users.get() + ", not earlier or later");
-    };
-  }
-
-  private OptionalLong leaseTtl() throws BackupException {
-    if (leaseTtl.filter(ttl -> ttl < 1 || ttl > TTL_SECONDS_MAX).isPresent()) {
-      throw new BackupException("--lease-ttl must be from 1 to " + TTL_SECONDS_MAX);
-    }
-    return leaseTtl.map(OptionalLong::of).orElse(OptionalLong.empty());
-  }
-
-  private RestorePoint point(PointSearch search) throws IOException {
-    if (revision.isPresent() && time.isPresent()) {
-      throw new BackupException("--revision and --time are mutually exclusive");
-    }
+  private Request.Point point() throws BackupException {
     if (revision.isPresent()) {
-      return search.atRevision(revision.get());
+      return new Request.Revision(revision.get());
     }
-    return time.isPresent() ? search.atTime(moment(time.get())) : search.latest();
+    return time.isPresent() ? new Request.Time(moment(time.get())) : new Request.Latest();
   }
 
   private static Instant moment(String text) throws BackupException {

@@ -2,12 +2,17 @@ package io.quorate.tools.utl.backup;
 
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
+import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.BackupTrial;
-import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.backup.plan.Planner;
+import io.quorate.tools.backup.plan.Refusal;
+import io.quorate.tools.backup.plan.Request;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,30 +44,54 @@ final class BackupVerifyCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
       BackupFiles files = target.files(open);
+      Request chosen =
+          cluster.request(new Request.Latest(), Optional.of(Request.ANY), Optional.empty());
+      Planner planner = target.planner(files, List.of());
+      List<BackupPart> lasts = lasts(planner, chosen);
       int bad = 0;
-      List<Chain> chains = cluster.chains(files, spec.commandLine().getErr()::println);
-      for (Chain chain : chains) {
+      for (BackupPart last : lasts) {
         String result;
         try {
+          RestorePoint point = planner.plan(chosen.at(last)).point();
           result =
-              BackupTrial.restore(
-                      files, chain, target.workDir(), spec.commandLine().getErr()::println)
-                  ? "good"
-                  : "readable, but have no fingerprints to compare with";
+              "revisions %d to %d of %s are %s"
+                  .formatted(
+                      point.chain().base().revision(),
+                      last.revision(),
+                      last.baseTime(),
+                      BackupTrial.restore(files, point, target.workDir(), this::note)
+                          ? "good"
+                          : "readable, but have no fingerprints to compare with");
         } catch (BackupException e) {
           if (Thread.currentThread().isInterrupted()) {
             throw e;
           }
           bad++;
-          result = "not good: " + e.getMessage();
+          String why = e instanceof Refusal refusal ? refusal.reason() : e.getMessage();
+          result =
+              "revisions up to %d of %s are not good: %s"
+                  .formatted(last.revision(), last.baseTime(), why);
         }
-        out.println(
-            "revisions %d to %d of %s are %s"
-                .formatted(chain.base().revision(), chain.revision(), chain.base().time(), result));
+        out.println(result);
       }
       if (bad > 0) {
-        throw new BackupException(bad + " of " + chains.size() + " backups cannot be restored");
+        throw new BackupException(bad + " of " + lasts.size() + " backups cannot be restored");
       }
     }
+  }
+
+  /** The last part of each chain that {@code chosen} admits; at least one. */
+  private static List<BackupPart> lasts(Planner planner, Request chosen) throws IOException {
+    try {
+      List<BackupPart> lasts =
+          planner.scope(chosen).stream().flatMap(one -> one.lasts().stream()).toList();
+      return chosen.backup().isPresent() ? List.of(lasts.getLast()) : lasts;
+    } catch (Refusal e) {
+      throw new BackupException(e.reason(), e);
+    }
+  }
+
+  private void note(String line) {
+    spec.commandLine().getErr().println(line);
   }
 }

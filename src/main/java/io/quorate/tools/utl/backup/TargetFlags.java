@@ -1,14 +1,20 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupKey;
 import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.FolderTarget;
+import io.quorate.tools.backup.PartContents;
+import io.quorate.tools.backup.plan.Planner;
 import io.quorate.tools.backup.s3.S3Options;
 import io.quorate.tools.backup.s3.S3Target;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
@@ -120,6 +126,11 @@ final class TargetFlags {
   BackupFiles files(BackupTarget open) throws BackupException {
     return new BackupFiles(
         open, keyFile.isPresent() ? Optional.of(BackupKey.read(keyFile.get())) : Optional.empty());
+  }
+
+  /** A planner for {@code files}, which also knows the forks {@code known}. */
+  Planner planner(BackupFiles files, List<Fork> known) throws IOException {
+    return new Planner(files.catalog(known), new PartContents(files, workDir), Instant.now());
   }
 
   /** The target, if it is a file. */

@@ -5,6 +5,7 @@ import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.DefaultDataDir;
 import io.quorate.node.datadir.MemberIdentity;
 import io.quorate.node.datadir.SnapshotRestore;
+import io.quorate.node.datadir.SnapshotRestore.ClusterFlags;
 import io.quorate.node.datadir.StoreSource;
 import io.quorate.platform.log.ProgressBar;
 import io.quorate.tools.cli.CommandException;
@@ -13,10 +14,7 @@ import io.quorate.tools.offline.MemberFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.LongUnaryOperator;
 import picocli.CommandLine.Option;
 
 /**
@@ -143,18 +141,20 @@ public final class NewMember {
   public void create(StoreSource source, String what, PrintWriter err) {
     long revisions = bump().orElse(0L);
     checkFlags(revisions != 0, markCompacted.orElse(false));
-    restore(source, revision -> revisions, what, err);
+    Path dir =
+        dataDir.isEmpty() ? DefaultDataDir.of(Path.of(""), name).toRestore() : Path.of(dataDir);
+    restore(new SnapshotRestore.Request(source, dir, cluster(), revisions), what, err);
   }
 
-  /**
-   * The same for a command that bumps and marks by default.
-   *
-   * @param skipped given the revision of the source, the revisions to skip
-   */
-  public void create(StoreSource source, LongUnaryOperator skipped, String what, PrintWriter err) {
+  /** The new cluster, and this member in it. */
+  public ClusterFlags cluster() {
+    return new ClusterFlags(name, initialCluster, token, advertised);
+  }
+
+  /** Checks the flags of a command that bumps and marks by default. */
+  public void checkDefaultBump() {
     boolean bumps = !bump().equals(Optional.of(0L));
     checkFlags(bumps, markCompacted.orElse(bumps));
-    restore(source, skipped, what, err);
   }
 
   private void checkFlags(boolean bumps, boolean marks) {
@@ -167,26 +167,19 @@ public final class NewMember {
     }
   }
 
-  private void restore(
-      StoreSource source, LongUnaryOperator revisions, String what, PrintWriter err) {
-    refuseIfBehindItsLog(source.path().toAbsolutePath().normalize());
+  /** Executes {@code request}, and returns the ID of the new cluster. */
+  public static long restore(SnapshotRestore.Request request, String what, PrintWriter err) {
+    refuseIfBehindItsLog(request.source().path().toAbsolutePath().normalize());
     ProgressBar bar = ProgressBar.of(err, what);
-    Path dir =
-        dataDir.isEmpty() ? DefaultDataDir.of(Path.of(""), name).toRestore() : Path.of(dataDir);
-    var cluster = new SnapshotRestore.ClusterFlags(name, initialCluster, token, advertised);
     try {
-      MemberIdentity identity =
-          SnapshotRestore.restore(
-              new SnapshotRestore.Request(
-                  source,
-                  dir,
-                  cluster,
-                  new SnapshotRestore.NewTimeline(OptionalLong.empty(), Instant.now(), revisions)),
-              bar::show);
+      MemberIdentity identity = SnapshotRestore.restore(request, bar::show);
       bar.end();
       err.printf(
           "restored member %s of cluster %s in %s%n",
-          MemberIdentity.hex(identity.memberId()), MemberIdentity.hex(identity.clusterId()), dir);
+          MemberIdentity.hex(identity.memberId()),
+          MemberIdentity.hex(identity.clusterId()),
+          request.dataDir());
+      return identity.clusterId();
     } catch (DataDirException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {

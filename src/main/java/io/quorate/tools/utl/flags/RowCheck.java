@@ -1,6 +1,5 @@
 package io.quorate.tools.utl.flags;
 
-import io.quorate.node.datadir.SnapshotSource;
 import io.quorate.storage.lmdb.SnapshotFile;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
@@ -31,11 +30,6 @@ public final class RowCheck {
           Exit.BAD_ARGUMENTS,
           "--skip-row-check needs --bump-revision 0, because damaged rows cannot be compacted");
     }
-  }
-
-  /** The base of a backup in {@code path}, for a restore. */
-  public SnapshotSource source(Path path, boolean skipHashCheck) {
-    return new SnapshotSource(path, skipHashCheck, skip);
   }
 
   /** Verifies a snapshot that was just received. In etcd's format, the member did that. */
