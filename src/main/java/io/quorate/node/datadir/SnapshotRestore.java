@@ -200,7 +200,10 @@ public final class SnapshotRestore {
     // A compaction would stop at the damage, or crash the process.
     if (source.pages() != StoreSource.Pages.UNCHECKED) {
       RestoredStore.eraseCompacted(
-          store, source.pages() == StoreSource.Pages.COPIED, bytes -> progress.copied(bytes, 0));
+          store,
+          source.pages() == StoreSource.Pages.COPIED,
+          source.pages() == StoreSource.Pages.REWOUND,
+          bytes -> progress.copied(bytes, 0));
     }
     MemberIdentity identity =
         new MemberIdentity(fork.cluster(), self.id(), request.cluster().name());

@@ -18,6 +18,8 @@ public interface StoreSource {
     BUILT,
     /** They were copied, with whatever a compaction has left in their free space. */
     COPIED,
+    /** They were copied, and later revisions were then removed from them. */
+    REWOUND,
     /** They were copied for a salvage, and may be damaged. */
     UNCHECKED
   }

@@ -90,12 +90,13 @@ public final class RestoredStore {
    * them. If the file may hold any, it is replaced by a copy, which needs room beside it. Blocks.
    *
    * @param hasOldPages whether the file is a copy of one that a member has written
+   * @param isRewound whether its free pages have the values of later revisions
    * @param progress gets the bytes that are removed so far, and then those that are copied
    */
-  public static void eraseCompacted(Path dir, boolean hasOldPages, LongConsumer progress)
-      throws IOException {
+  public static void eraseCompacted(
+      Path dir, boolean hasOldPages, boolean isRewound, LongConsumer progress) throws IOException {
     try (LmdbStore disk = new LmdbStore(dir, InitialStore.MAP_BYTES)) {
-      boolean hasRemnants = hasOldPages && disk.compactionProgress().hasBegun();
+      boolean hasRemnants = isRewound || (hasOldPages && disk.compactionProgress().hasBegun());
       long at = storeOf(disk).compacted();
       long before = disk.diskBytes();
       while (disk.compactionProgress().finished() < at) {

@@ -130,7 +130,9 @@ public final class BackupSource implements StoreSource {
 
     @Override
     public Pages pages() {
-      return base.skipRowCheck() ? Pages.UNCHECKED : Pages.COPIED;
+      Pages copied =
+          point.revision() < point.chain().base().revision() ? Pages.REWOUND : Pages.COPIED;
+      return base.skipRowCheck() ? Pages.UNCHECKED : copied;
     }
 
     @Override

@@ -388,6 +388,8 @@ final class BackupScenario implements AutoCloseable {
     users = copy.state().users();
     compacted = copy.compacted();
     recent.forEach(moment -> moment.states().add(copy.state()));
+    // No mark tells whether the time between two lost chains belongs to either.
+    covered.clear();
     return copy;
   }
 
@@ -407,6 +409,7 @@ final class BackupScenario implements AutoCloseable {
   /** The member starts empty, and the job runs before anybody notices. */
   private void loseVolume() throws Exception {
     abandon("lose the volume");
+    covered.clear();
     startEmpty();
     recent.forEach(moment -> moment.states().add(state()));
     long id = get(client.cluster().id());
@@ -528,6 +531,10 @@ final class BackupScenario implements AutoCloseable {
 
   /** Gets one key back from the end of the second before {@code moment}. */
   private void revert(Moment moment) {
+    if (wasEverDisturbed && moment.cluster() != get(client.cluster().id())) {
+      // This cluster may have come back from a copy, and then has a past of its own.
+      return;
+    }
     get(client.put("accident", value()));
     CtlRun run =
         CtlRun.of(

@@ -125,7 +125,7 @@ class PlannerTest {
     target.with(old, next(old, 5, 30), base(2, 100, 50));
     Request revert =
         new Request(
-            new Request.EndOf(Instant.ofEpochSecond(20)),
+            new Request.Time(Instant.ofEpochSecond(21)),
             Optional.empty(),
             Optional.empty(),
             Optional.of(Request.ANY),

@@ -94,16 +94,13 @@ final class PointSearch {
       case Request.Latest _ -> latest();
       case Request.Revision(long revision) -> atRevision(revision);
       case Request.Time(Instant moment) ->
-          moment.equals(moment.truncatedTo(ChronoUnit.SECONDS))
-              ? before(moment, moment)
-              : madeAt(moment);
-      case Request.EndOf(Instant second) -> before(second.plusSeconds(1), second);
+          moment.equals(moment.truncatedTo(ChronoUnit.SECONDS)) ? before(moment) : madeAt(moment);
     };
   }
 
   /**
-   * The timelines among {@code candidates} that a connected cluster may mean: its own, or else
-   * those of its relatives. Any other needs a request that names it.
+   * The timelines among {@code candidates} that a connected cluster may mean: its own, and their
+   * relatives. Any other needs a request that names it.
    */
   private List<Timeline> narrow(List<Timeline> candidates, Function<Timeline, Request> naming)
       throws Refusal {
@@ -113,20 +110,26 @@ final class PointSearch {
       return candidates;
     }
     long cluster = request.connected().get();
-    List<Timeline> own = candidates.stream().filter(one -> isOf(one, cluster)).toList();
-    if (own.isEmpty()
-        && !candidates.stream().allMatch(one -> catalog.areRelated(one.id(), cluster))) {
+    List<Timeline> related =
+        candidates.stream()
+            .filter(one -> isOf(one, cluster) || catalog.areRelated(one.id(), cluster))
+            .toList();
+    if (related.isEmpty() && !candidates.isEmpty()) {
       throw new Refusal(
           "only the backups of another cluster than %s have that state"
               .formatted(Long.toHexString(cluster)),
           candidates.stream().map(naming).toList());
     }
-    return own.isEmpty() ? candidates : own;
+    return related;
   }
 
   /** The last backup, unless the target has another history that nobody is known to have left. */
   private RestorePoint latest() throws Refusal {
-    List<Timeline> all = narrow(scope, one -> request.at(one.last()));
+    List<Timeline> own =
+        scope.stream()
+            .filter(one -> request.connected().equals(Optional.of(one.last().cluster())))
+            .toList();
+    List<Timeline> all = own.isEmpty() ? narrow(scope, one -> request.at(one.last())) : own;
     List<Timeline> open =
         all.stream().filter(one -> all.stream().noneMatch(next -> replaces(next, one))).toList();
     if (open.size() != 1) {
@@ -252,12 +255,13 @@ final class PointSearch {
         part -> part.time().compareTo(moment));
   }
 
-  /** The state before the whole second {@code moment}, which the user has called {@code given}. */
-  private RestorePoint before(Instant moment, Instant given) throws IOException {
+  /** The state before a whole second. */
+  private RestorePoint before(Instant moment) throws IOException {
+    Instant given = request.asTyped(moment);
     List<Timeline> live =
         narrow(
             scope.stream()
-                .filter(one -> !end(one).isBefore(given) && beginning(one).isBefore(moment))
+                .filter(one -> !end(one).isBefore(moment) && beginning(one).isBefore(moment))
                 .toList(),
             one -> request.at(request.point(), one.last()));
     if (live.size() > 1) {
@@ -266,9 +270,9 @@ final class PointSearch {
           live.stream().map(one -> request.at(request.point(), one.last())).toList());
     }
     Optional<RestorePoint> point =
-        live.isEmpty() ? Optional.empty() : before(live.getFirst(), moment, given);
+        live.isEmpty() ? Optional.empty() : before(live.getFirst(), moment);
     return point.orElseThrow(
-        () -> nearest("no backup covers " + given, part -> part.time().compareTo(given)));
+        () -> nearest("no backup covers " + given, part -> part.time().compareTo(moment)));
   }
 
   private static Instant end(Timeline timeline) {
@@ -289,17 +293,10 @@ final class PointSearch {
                 .orElse(Instant.MIN));
   }
 
-  private Optional<RestorePoint> before(Timeline timeline, Instant moment, Instant given)
-      throws IOException {
+  private Optional<RestorePoint> before(Timeline timeline, Instant moment) throws IOException {
     for (Chain chain : timeline.chains().reversed()) {
-      Instant last = chain.last().time();
-      if (!chain.base().time().isAfter(moment) && !last.isBefore(moment)) {
+      if (!chain.base().time().isAfter(moment) && !chain.last().time().isBefore(moment)) {
         return Optional.of(inChanges(chain, moment));
-      }
-      if (last.isBefore(moment)
-          && !last.isBefore(given)
-          && timeline.ends().contains(chain.last())) {
-        return Optional.of(RestorePoint.of(chain, chain.last()));
       }
     }
     Optional<Chain> next =

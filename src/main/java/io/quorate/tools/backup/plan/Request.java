@@ -45,9 +45,6 @@ public record Request(
   /** The state before a whole second, or that of the backup which was made at {@code moment}. */
   public record Time(Instant moment) implements Point {}
 
-  /** The state at the end of a second, or the last backup of a history if it was made in it. */
-  public record EndOf(Instant second) implements Point {}
-
   /** This request for {@code other} in the backups up to {@code last}. */
   Request at(Point other, BackupPart last) {
     return new Request(other, Optional.empty(), Optional.of(last.name()), users, connected);
@@ -62,6 +59,13 @@ public record Request(
     return new Request(point, cluster, backup, Optional.of(choice), connected);
   }
 
+  /**
+   * The time that the user gives for {@code moment}; a revert includes the second that it names.
+   */
+  Instant asTyped(Instant moment) {
+    return connected.isPresent() ? moment.minusSeconds(1) : moment;
+  }
+
   /** The flags of {@code backup restore} that make this request, or those of {@code revert}. */
   public List<String> flags() {
     boolean reverts = connected.isPresent();
@@ -70,8 +74,7 @@ public record Request(
           case Latest _ -> Stream.of();
           case Revision(long revision) ->
               Stream.of((reverts ? "--rev=" : "--revision=") + revision);
-          case Time(Instant moment) -> Stream.of("--time=" + moment);
-          case EndOf(Instant second) -> Stream.of("--time=" + second);
+          case Time(Instant moment) -> Stream.of("--time=" + asTyped(moment));
         };
     return Stream.of(
             when,

@@ -145,7 +145,7 @@ public final class BackupReader {
     Request.Point wanted =
         point
             .time()
-            .<Request.Point>map(Request.EndOf::new)
+            .<Request.Point>map(second -> new Request.Time(second.plusSeconds(1)))
             .orElse(
                 point.revision() > 0
                     ? new Request.Revision(point.revision())

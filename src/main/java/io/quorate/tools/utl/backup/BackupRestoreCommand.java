@@ -197,7 +197,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
           PrintWriter to = isDryRun ? spec.commandLine().getOut() : spec.commandLine().getErr();
           plan.lines(planner.catalog()).forEach(to::println);
           to.println(
-              "space:    about %s for each member"
+              "space:    about %s for each member, and briefly up to twice that"
                   .formatted(HumanBytes.of(SpaceCheck.storeBytes(files, plan.point()))));
           if (!isDryRun) {
             Fork fork =
