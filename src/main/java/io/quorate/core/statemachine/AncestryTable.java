@@ -16,6 +16,9 @@ import java.util.List;
 public final class AncestryTable {
   private static final Bytes KEY = Bytes.utf8("ancestry");
 
+  /** The timeline of a snapshot, from its import until {@link #withImportedParent}. */
+  private static final Bytes IMPORTED = Bytes.utf8("imported-timeline");
+
   private AncestryTable() {}
 
   /** The ancestry in {@code view}. */
@@ -28,6 +31,30 @@ public final class AncestryTable {
   /** The ancestry of a checkpoint. */
   public static Ancestry read(DiskView disk) {
     return disk.get(SystemTable.META, KEY).map(Ancestry::decode).orElse(Ancestry.NONE);
+  }
+
+  /** Writes the ancestry of a snapshot of {@code timeline}, which is being restored. */
+  static void importInto(KvStore store, Ancestry ancestry, long timeline) {
+    store.putTable(SystemTable.META, KEY, ancestry.encode());
+    store.putTable(SystemTable.META, IMPORTED, Bytes.ofLong(timeline));
+  }
+
+  /**
+   * Gives {@code fork} the timeline of the imported snapshot on {@code disk}, if it lacks a parent.
+   * Removes that note from {@code store}.
+   */
+  public static Fork withImportedParent(Fork fork, DiskView disk, KvStore store) {
+    store.putTable(SystemTable.META, IMPORTED, null);
+    long imported =
+        disk.get(SystemTable.META, IMPORTED).map(row -> row.longAt(0)).orElse(Ancestry.UNKNOWN);
+    return new Fork(
+        fork.timeline(),
+        fork.cluster(),
+        fork.parent() == Ancestry.UNKNOWN ? imported : fork.parent(),
+        fork.revision(),
+        fork.firstRevision(),
+        fork.time(),
+        fork.cause());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.quorate.core.statemachine;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.core.auth.AuthState;
@@ -34,6 +35,11 @@ public final class ImportedState {
   /** Adds a row of the times of revisions. */
   public void addTime(Bytes key, Bytes row) {
     store.putTable(SystemTable.TIME, key, row);
+  }
+
+  /** Sets the ancestry and the timeline of a snapshot that is being restored. */
+  public void set(Ancestry ancestry, long timeline) {
+    AncestryTable.importInto(store, ancestry, timeline);
   }
 
   /** Sets the users and roles. */

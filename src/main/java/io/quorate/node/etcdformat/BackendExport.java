@@ -1,5 +1,6 @@
 package io.quorate.node.etcdformat;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.base.Check;
@@ -9,6 +10,7 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.SystemTable;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.statemachine.ReplicatedLease;
 import io.quorate.core.statemachine.StateMachine;
 import io.quorate.node.etcdformat.bbolt.BoltWriter;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -36,6 +39,11 @@ import java.util.function.LongConsumer;
 public final class BackendExport implements AutoCloseable {
   /** The bucket with the times of revisions, which etcd keeps and ignores. */
   static final String TIMES = "quorateTimes";
+
+  /**
+   * The same for the timeline of the store, its ancestry, and the revision up to which they hold.
+   */
+  static final String ANCESTRY = "quorateAncestry";
 
   /** The value of an alarm that clears itself. etcd reads only the keys of alarms. */
   static final Bytes BY_QUOTA = Bytes.wrap(new byte[] {1});
@@ -72,9 +80,11 @@ public final class BackendExport implements AutoCloseable {
 
   /**
    * @param disk the whole state of a member, which stays open until this is closed
+   * @param cluster the ID of its cluster, if that is known
    * @param reserveHeap is told how many more bytes of heap are needed, and may refuse by throwing
    */
-  public BackendExport(DiskView disk, LongConsumer reserveHeap) throws BadSnapshotException {
+  public BackendExport(DiskView disk, OptionalLong cluster, LongConsumer reserveHeap)
+      throws BadSnapshotException {
     MetaRows.DiskState found = MetaRows.stateOf(disk);
     if (found == null) {
       throw new BadSnapshotException("the file is not a Quorate snapshot: it has no state");
@@ -87,7 +97,19 @@ public final class BackendExport implements AutoCloseable {
     this.state = found;
     this.reserveHeap = reserveHeap;
     collectSmallBuckets();
+    collectAncestry(cluster);
     this.pass = new Pass(this::count);
+  }
+
+  private void collectAncestry(OptionalLong cluster) {
+    Ancestry stored = AncestryTable.read(disk);
+    if (cluster.isPresent() || !stored.forks().isEmpty()) {
+      long id = cluster.orElseGet(() -> stored.forks().getLast().cluster());
+      SortedMap<Bytes, Bytes> rows = bucket(ANCESTRY);
+      rows.put(Bytes.utf8("ancestry"), stored.of(id).encode());
+      rows.put(Bytes.utf8("timeline"), Bytes.ofLong(stored.timeline(id)));
+      rows.put(Bytes.utf8("revision"), Bytes.ofLong(state.meta().revision()));
+    }
   }
 
   /** These are sorted in memory: the order of their keys is not that of the store. */

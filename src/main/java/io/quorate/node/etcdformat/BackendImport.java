@@ -1,5 +1,6 @@
 package io.quorate.node.etcdformat;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Bytes;
 import io.quorate.base.Membership;
 import io.quorate.core.auth.AuthState;
@@ -74,8 +75,19 @@ final class BackendImport {
    */
   static void write(BoltFile file, Path dir, boolean compresses, LongConsumer progress)
       throws IOException {
+    write(file, dir, compresses, /* isRestored= */ false, progress);
+  }
+
+  /** The same for a snapshot that is being restored, which also passes its ancestry on. */
+  static void writeSnapshot(BoltFile file, Path dir, LongConsumer progress) throws IOException {
+    write(file, dir, /* compresses= */ true, /* isRestored= */ true, progress);
+  }
+
+  private static void write(
+      BoltFile file, Path dir, boolean compresses, boolean isRestored, LongConsumer progress)
+      throws IOException {
     try (StoreBuilder builder = new StoreBuilder(dir, InitialStore.MAP_BYTES)) {
-      new BackendImport(file, builder, progress).run(compresses);
+      new BackendImport(file, builder, progress).run(compresses, isRestored);
     }
     Rebuild.markSearched(dir);
   }
@@ -97,12 +109,15 @@ final class BackendImport {
     }
   }
 
-  private void run(boolean compresses) throws IOException {
+  private void run(boolean compresses, boolean isRestored) throws IOException {
     Map<String, Bytes> meta = checkedMeta(file);
     long finished = compactRevision(meta.get("finishedCompactRev"));
     long compacted = compactedIn(meta);
     store.addAll(sink -> readRevisions(file, sink, read -> {}), compresses, this::reached);
     long revision = revisionIn(file, compacted);
+    if (isRestored) {
+      copyAncestry(revision);
+    }
     copyTimes();
     copyLeases();
     copyAlarmsAndUsers();
@@ -204,6 +219,17 @@ final class BackendImport {
       }
       bytes += value.size();
       progress.accept(bytes);
+    }
+  }
+
+  /** etcd keeps the bucket, but its own writes belong to no timeline of Quorate. */
+  private void copyAncestry(long revision) throws IOException {
+    Map<String, Bytes> rows = readAll(file, BackendExport.ANCESTRY);
+    Bytes timeline = rows.getOrDefault("timeline", Bytes.EMPTY);
+    if (timeline.size() == Long.BYTES && Bytes.ofLong(revision).equals(rows.get("revision"))) {
+      ImportedState state = new ImportedState();
+      state.set(Ancestry.decode(rows.getOrDefault("ancestry", Bytes.EMPTY)), timeline.longAt(0));
+      store.add(state.toMemtable());
     }
   }
 

@@ -44,8 +44,7 @@ public record EtcdSnapshot(Path path, boolean skipHashCheck) implements StoreSou
         BackendImport.checkSpace(
             store, 0, dir, Volume.of(dir), read -> progress.copied(read, bytes));
         Bytes digest = file.digest(checked, read -> progress.copied(read, 2 * bytes));
-        BackendImport.write(
-            store, dir, /* compresses= */ true, read -> progress.copied(bytes + read, 2 * bytes));
+        BackendImport.writeSnapshot(store, dir, read -> progress.copied(bytes + read, 2 * bytes));
         return digest;
       } catch (BoltException | InvalidProtocolBufferException | IllegalArgumentException e) {
         throw new BadSnapshotException("cannot import " + path + ": " + e.getMessage());

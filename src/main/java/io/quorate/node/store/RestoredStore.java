@@ -64,7 +64,8 @@ public final class RestoredStore {
       Fork fork;
       try (DiskView view = disk.openView()) {
         store.beginBatch(view);
-        fork = departure.from(store.revision(), AncestryTable.read(store.view()));
+        Fork chosen = departure.from(store.revision(), AncestryTable.read(store.view()));
+        fork = AncestryTable.withImportedParent(chosen, view, store);
         AncestryTable.fork(store, fork);
         store.endBatch();
       }

@@ -129,7 +129,8 @@ record MaintenanceService(
         snapshotThrottle.get(),
         () -> authenticator.requester(call.context()).checkRoot(state.auth()),
         metrics::snapshotSent,
-        new SnapshotParts.Format(wantsEtcdFormat(call), storageVersion(), ahead::reserve),
+        new SnapshotParts.Format(
+            wantsEtcdFormat(call), storageVersion(), facts.clusterId(), ahead::reserve),
         SnapshotParts.STALL_MAX);
   }
 

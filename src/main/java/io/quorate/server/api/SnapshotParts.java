@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -49,9 +50,10 @@ final class SnapshotParts {
    *
    * @param ofEtcd whether the file has etcd's format
    * @param version the storage version
+   * @param cluster the ID of the cluster
    * @param reserveHeap reserves bytes beyond {@link #HEAP_BYTES}, or throws
    */
-  record Format(boolean ofEtcd, String version, LongConsumer reserveHeap) {}
+  record Format(boolean ofEtcd, String version, long cluster, LongConsumer reserveHeap) {}
 
   private final SnapshotPages pages;
   private final Format format;
@@ -129,7 +131,9 @@ final class SnapshotParts {
     }
     try {
       if (format.ofEtcd() && export == null) {
-        export = new BackendExport(pages.rows(), format.reserveHeap());
+        export =
+            new BackendExport(
+                pages.rows(), OptionalLong.of(format.cluster()), format.reserveHeap());
       }
       if (export != null && !export.prepare()) {
         return NO_PART;

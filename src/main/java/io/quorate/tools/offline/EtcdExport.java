@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
+import java.util.OptionalLong;
 
 /**
  * Writes a snapshot file that {@code etcdutl snapshot restore} takes, from a snapshot file in
@@ -88,7 +89,7 @@ public final class EtcdExport {
     try (MemberFiles member = MemberFiles.open(source);
         StoppedStore store = member.openWithWholeLog(scratch);
         DiskView disk = store.openView()) {
-      write(disk, 0);
+      write(disk, OptionalLong.of(member.owner().identity().clusterId()), 0);
     } finally {
       FileTrees.delete(scratch);
     }
@@ -108,7 +109,7 @@ public final class EtcdExport {
       long bytes = snapshot.storeBytes();
       snapshot.digest(!skipHashCheck, read -> progress.copied(read, 2 * bytes));
       try (DiskView disk = snapshot.openView()) {
-        write(disk, bytes);
+        write(disk, OptionalLong.empty(), bytes);
       }
     }
   }
@@ -116,8 +117,8 @@ public final class EtcdExport {
   /**
    * @param checked how many bytes of the source were read before
    */
-  private void write(DiskView disk, long checked) throws IOException {
-    try (BackendExport export = new BackendExport(disk, heapBytes -> {})) {
+  private void write(DiskView disk, OptionalLong cluster, long checked) throws IOException {
+    try (BackendExport export = new BackendExport(disk, cluster, heapBytes -> {})) {
       while (!export.prepare()) {
         // Only a member pauses between the steps.
       }

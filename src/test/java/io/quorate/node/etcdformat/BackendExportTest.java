@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -89,7 +90,8 @@ class BackendExportTest {
     }
     ByteArrayOutputStream file = new ByteArrayOutputStream();
     try (DiskView disk = view(store);
-        BackendExport export = new BackendExport(disk, bytes -> reserved += bytes)) {
+        BackendExport export =
+            new BackendExport(disk, OptionalLong.empty(), bytes -> reserved += bytes)) {
       int steps = 0;
       while (!export.prepare()) {
         steps++;

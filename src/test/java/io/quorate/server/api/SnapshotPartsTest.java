@@ -35,7 +35,7 @@ class SnapshotPartsTest {
 
   private final CompletableFuture<SnapshotPages> opened = new CompletableFuture<>();
   private final CompletableFuture<Void> requested = new CompletableFuture<>();
-  private SnapshotParts.Format format = new SnapshotParts.Format(true, "3.7", bytes -> {});
+  private SnapshotParts.Format format = new SnapshotParts.Format(true, "3.7", 1, bytes -> {});
   private LmdbStore store;
   private SnapshotPages pages;
 
@@ -109,6 +109,7 @@ class SnapshotPartsTest {
         new SnapshotParts.Format(
             true,
             "3.7",
+            1,
             bytes -> {
               throw EtcdError.REQUEST_TOO_MANY_REQUESTS.exception();
             });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.base.Ancestry;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -14,6 +15,7 @@ import io.quorate.testkit.Stages;
 import io.quorate.tools.utl.UtlRun;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,42 @@ class ForcedClusterTest {
       }
     }
     assertThat(dir.resolve("member/identity")).content().contains("format=7", "0.8.0");
+  }
+
+  private List<Ancestry.Fork> forks(TestMember member) {
+    try (Client client = Client.at(endpoint(member)).open()) {
+      return Ancestry.decode(Stages.get(client.maintenance().ancestry())).forks();
+    }
+  }
+
+  private List<Ancestry.Fork> forksAfterRestoring(Path snapshot) throws Exception {
+    String data = "--data-dir=" + snapshot + ".restored";
+    UtlRun.ok("snapshot", "restore", snapshot.toString(), data);
+    try (TestMember member = TestMember.start(dir, data)) {
+      return forks(member);
+    }
+  }
+
+  @Test
+  void aSnapshotInEtcdsFormatNamesItsTimeline(@TempDir Path files) throws Exception {
+    long cluster;
+    try (TestMember member = start();
+        Client client = Client.at(endpoint(member)).open()) {
+      cluster = Stages.get(client.cluster().id());
+      ok(member, "snapshot save " + files.resolve("first"));
+    }
+    assertThat(forksAfterRestoring(files.resolve("first")))
+        .extracting(Ancestry.Fork::parent)
+        .containsExactly(cluster);
+    UtlRun.ok("force-new-cluster", dir.toString());
+    long forced;
+    try (TestMember member = start()) {
+      forced = forks(member).getFirst().timeline();
+    }
+    UtlRun.ok("export", dir.toString(), files.resolve("second").toString());
+    assertThat(forksAfterRestoring(files.resolve("second")))
+        .extracting(Ancestry.Fork::parent)
+        .containsExactly(cluster, forced);
   }
 
   @Test
