@@ -163,6 +163,9 @@ public final class SimNode extends SimMachine {
   }
 
   public void start(Forcing forcing) {
+    if (forcing == Forcing.FLAG) {
+      disk.exportLog();
+    }
     // The IDs of proposals, which the model takes to be unique, begin with the time of the start.
     clockErrorMillis = 0;
     SimProcess started =
