@@ -149,7 +149,15 @@ final class BackupScenario implements AutoCloseable {
     saveSnapshot();
     restart();
     backUp();
-    for (int i = 0; i < count; i++) {
+    haveAccident();
+    // While each history ends with a fork, far more requests have only one answer.
+    for (int i = 0; i < count / 3; i++) {
+      step(random.nextInt(74));
+    }
+    restoreCluster();
+    backUp();
+    backedUp.keySet().forEach(this::revert);
+    for (int i = count / 3; i < count; i++) {
       step(random.nextInt(100));
     }
     backUp();
