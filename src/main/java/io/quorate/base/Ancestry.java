@@ -12,7 +12,8 @@ import java.util.stream.Stream;
  * restore, a forced cluster and a repair that cuts the log each leave one, and begin another.
  *
  * <pre>
- * version (1) | (timeline (8) | cluster (8) | parent (8) | revision | first | millis | cause (1))*
+ * version (1) | fork*
+ * timeline (8) | cluster (8) | parent (8) | revision | first | millis | cause (1) | uncommitted
  * </pre>
  *
  * @param forks the oldest first; none for a store that has never left its first timeline, whose ID
@@ -60,6 +61,8 @@ public record Ancestry(List<Fork> forks) {
    * @param firstRevision the revision at which it has the keys of {@code revision}; the same unless
    *     revisions were skipped
    * @param time when it began, to the millisecond
+   * @param uncommitted at most so many of the revisions up to {@code revision} come from entries
+   *     that were not known to be committed, so the parent may have other writes there
    */
   public record Fork(
       long timeline,
@@ -68,13 +71,31 @@ public record Ancestry(List<Fork> forks) {
       long revision,
       long firstRevision,
       Instant time,
-      Cause cause) {
+      Cause cause,
+      long uncommitted) {
+    /** A fork all of whose writes were committed. */
+    public Fork(
+        long timeline,
+        long cluster,
+        long parent,
+        long revision,
+        long firstRevision,
+        Instant time,
+        Cause cause) {
+      this(timeline, cluster, parent, revision, firstRevision, time, cause, 0);
+    }
+
     /** Checks the revisions, and truncates the time. */
     public Fork {
       if (firstRevision < revision) {
         throw new IllegalArgumentException("a fork from " + revision + " to " + firstRevision);
       }
       time = time.truncatedTo(ChronoUnit.MILLIS);
+    }
+
+    /** The last revision up to which it certainly has the writes of its parent. */
+    public long inherited() {
+      return Math.max(1, revision - uncommitted);
     }
 
     /** Whether it has skipped revisions, and so compacted all earlier ones. */
@@ -125,7 +146,8 @@ public record Ancestry(List<Fork> forks) {
           .putVarLong(fork.revision())
           .putVarLong(fork.firstRevision())
           .putVarLong(fork.time().toEpochMilli())
-          .put(fork.cause().code());
+          .put(fork.cause().code())
+          .putVarLong(fork.uncommitted());
     }
     return out.toBytes();
   }
@@ -152,7 +174,8 @@ public record Ancestry(List<Fork> forks) {
               in.getVarLong(),
               in.getVarLong(),
               Instant.ofEpochMilli(in.getVarLong()),
-              CodedEnum.ofCode(Cause.values(), in.get())));
+              CodedEnum.ofCode(Cause.values(), in.get()),
+              in.getVarLong()));
     }
     return new Ancestry(forks);
   }

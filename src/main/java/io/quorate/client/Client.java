@@ -57,7 +57,7 @@ public final class Client implements AutoCloseable {
     this.namespace = namespace;
     this.leases = new Leases(channel, leaseRenewer, namespace);
     this.cluster = new Cluster(channel);
-    this.maintenance = new Maintenance(channel);
+    this.maintenance = new Maintenance(channel, leases);
     this.auth = new Auth(channel);
   }
 

@@ -24,11 +24,13 @@ import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow.Publisher;
+import java.util.stream.Gatherers;
 
 /**
  * Maintenance of the cluster and its members. Alarms belong to the cluster; all other methods
@@ -39,7 +41,11 @@ import java.util.concurrent.Flow.Publisher;
 public final class Maintenance {
   private static final int LEASES_PER_REQUEST_MAX = 10_000;
 
+  /** The most leases that are queried one by one at the same time. */
+  private static final int QUERIES_MAX = 64;
+
   private final Transport channel;
+  private final Leases leases;
 
   /**
    * The status of a member. Source: {@code etcdserverpb.StatusResponse}, without {@code
@@ -162,7 +168,8 @@ public final class Maintenance {
     }
   }
 
-  Maintenance(Transport channel) {
+  Maintenance(Transport channel, Leases leases) {
+    this.leases = leases;
     this.channel = channel;
   }
 
@@ -246,8 +253,8 @@ public final class Maintenance {
 
   /**
    * The TTL in seconds that the lease of each pair had when the pair was written. It is 0 if the
-   * member cannot tell, as with etcd and Quorate 0.7.0. A member remembers an ended lease until a
-   * compaction has passed it, or a million others have ended.
+   * member cannot tell; etcd and Quorate 0.7.0 know only the present TTL of a live lease. A member
+   * remembers an ended lease until a compaction has passed it, or a million others have ended.
    */
   public CompletionStage<List<Long>> grantedTtls(List<KeyValue> pairs) {
     List<Long> ttls = new ArrayList<>();
@@ -270,8 +277,32 @@ public final class Maintenance {
         .exceptionallyCompose(failure ->
             ClientException.unwrap(failure) instanceof ClientException.Refused refusal
                     && refusal.code() == EtcdError.Code.UNIMPLEMENTED
-                ? CompletableFuture.completedStage(Collections.nCopies(pairs.size(), 0L))
+                ? presentTtls(pairs)
                 : CompletableFuture.failedStage(failure));
+  }
+
+  private CompletionStage<List<Long>> presentTtls(List<KeyValue> pairs) {
+    Map<Long, Long> ttls = new ConcurrentHashMap<>();
+    CompletionStage<?> done = CompletableFuture.completedStage(true);
+    for (List<Long> ids :
+        pairs.stream()
+            .map(KeyValue::lease)
+            .distinct()
+            .gather(Gatherers.windowFixed(QUERIES_MAX))
+            .toList()) {
+      done =
+          done.thenCompose(_ ->
+              CompletableFuture.allOf(
+                  ids.stream()
+                      .map(id ->
+                          leases
+                              .timeToLive(id, false)
+                              .thenAccept(lease ->
+                                  ttls.put(id, lease.exists() ? lease.granted().toSeconds() : 0L))
+                              .toCompletableFuture())
+                      .toArray(CompletableFuture<?>[]::new)));
+    }
+    return done.thenApply(_ -> pairs.stream().map(pair -> ttls.get(pair.lease())).toList());
   }
 
   /** The time of the cluster, to the second. etcd fails with {@link ClientException.Refused}. */

@@ -43,7 +43,10 @@ final class ForcedEntry {
       return Optional.empty();
     }
     MemberChange change = MemberChange.keepOnly(settings.self());
-    if (forcing != Forcing.FLAG || !isSoleVoter(settings, store)) {
+    LogContent log = LogFiles.open(settings.journalDir()).content(0);
+    boolean isSole = isSoleVoter(settings, store, log);
+    if (forcing != Forcing.FLAG || !isSole) {
+      long committed = Math.max(log.hardState().commit(), store.appliedIndex());
       raiseFormat.accept(ClusterFormat.FORKS);
       long byClock = Math.max(ForkRequest.NO_SKIP + 1, Ancestry.firstRevisionAt(now));
       change =
@@ -53,7 +56,8 @@ final class ForcedEntry {
                   settings.cluster().id(),
                   forcing == Forcing.FLAG ? ForkRequest.NO_SKIP : byClock,
                   now,
-                  forcing == Forcing.REPAIR ? Cause.REPAIR : Cause.FORCED_CLUSTER));
+                  forcing == Forcing.REPAIR ? Cause.REPAIR : Cause.FORCED_CLUSTER,
+                  isSole ? 0 : Math.max(0, log.lastIndex() - committed)));
     }
     return Optional.of(ConfChange.forced(settings.self().id(), change.encode()));
   }
@@ -62,8 +66,7 @@ final class ForcedEntry {
    * Whether no write can have been committed without this member. A change that it has not applied
    * adds at most one voter, which is no majority.
    */
-  private static boolean isSoleVoter(NodeSettings settings, StoreMeta store) throws IOException {
-    LogContent log = LogFiles.open(settings.journalDir()).content(0);
+  private static boolean isSoleVoter(NodeSettings settings, StoreMeta store, LogContent log) {
     Membership logged = log.members();
     Membership last =
         logged != null && log.membersIndex() > store.appliedIndex() ? logged : store.membership();

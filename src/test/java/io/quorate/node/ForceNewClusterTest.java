@@ -80,6 +80,22 @@ class ForceNewClusterTest extends SimulatedCluster {
   }
 
   @Test
+  void aFormerLeaderDoesNotClaimToHaveInheritedItsUncommittedWrites() {
+    bootstrap(3);
+    Node leader = leader();
+    long id = leader.memberId();
+    put(leader, "a", "1");
+    members.keySet().stream().filter(other -> other != id).forEach(this::kill);
+    var _ = beginPut(leader, "b", "2");
+    await(() -> !leader.state().isLeader());
+    stop(id);
+
+    Fork fork = forks(startForced(id)).getFirst();
+    assertThat(fork.revision()).isEqualTo(3);
+    assertThat(fork.inherited()).isLessThan(3);
+  }
+
+  @Test
   void aFormerMajorityEndsEvenIfItHasALeader() {
     bootstrap(3);
     put(leader(), "a", "1");

@@ -13,8 +13,10 @@ import java.time.Instant;
  * before it.
  *
  * @param skipTo the revision at which the timeline is to start, or {@link #NO_SKIP}
+ * @param uncommitted how many of the entries before it were not known to be committed
  */
-public record ForkRequest(long timeline, long cluster, long skipTo, Instant time, Cause cause) {
+public record ForkRequest(
+    long timeline, long cluster, long skipTo, Instant time, Cause cause, long uncommitted) {
   /** The timeline continues with the revisions of its parent. */
   public static final long NO_SKIP = 0;
 
@@ -29,12 +31,13 @@ public record ForkRequest(long timeline, long cluster, long skipTo, Instant time
     // A watch that waits for the next revision is cancelled only if that one is skipped, too.
     long above = skipTo > revision + 1 ? skipTo : revision + FALLBACK_SKIP_REVISIONS;
     long first = skipTo == NO_SKIP ? revision : above;
-    return new Fork(timeline, cluster, ancestry.timeline(cluster), revision, first, time, cause);
+    return new Fork(
+        timeline, cluster, ancestry.timeline(cluster), revision, first, time, cause, uncommitted);
   }
 
   void writeTo(ByteWriter out) {
     out.putLong(timeline).putLong(cluster).putVarLong(skipTo);
-    out.putVarLong(time.toEpochMilli()).put(cause.code());
+    out.putVarLong(time.toEpochMilli()).put(cause.code()).putVarLong(uncommitted);
   }
 
   static ForkRequest read(ByteReader in) {
@@ -43,6 +46,7 @@ public record ForkRequest(long timeline, long cluster, long skipTo, Instant time
         in.getLong(),
         in.getVarLong(),
         Instant.ofEpochMilli(in.getVarLong()),
-        CodedEnum.ofCode(Cause.values(), in.get()));
+        CodedEnum.ofCode(Cause.values(), in.get()),
+        in.getVarLong());
   }
 }

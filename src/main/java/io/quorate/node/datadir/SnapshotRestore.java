@@ -79,6 +79,9 @@ public final class SnapshotRestore {
    */
   public record ClusterFlags(String name, String initialCluster, String token, String advertised) {}
 
+  /** A restored member, and the beginning of its timeline. */
+  public record Restored(MemberIdentity identity, Fork fork) {}
+
   private final Request request;
   private final StoreSource.Progress progress;
   private final List<MemberIdentity.InitialMember> initialMembers;
@@ -104,15 +107,14 @@ public final class SnapshotRestore {
   /**
    * Restores the source. Blocks.
    *
-   * @return the identity of the member
    * @throws DataDirException with the reason in one line; nothing has changed then
    */
-  public static MemberIdentity restore(Request request, StoreSource.Progress progress)
+  public static Restored restore(Request request, StoreSource.Progress progress)
       throws DataDirException {
     return new SnapshotRestore(request, progress).restore();
   }
 
-  private MemberIdentity restore() throws DataDirException {
+  private Restored restore() throws DataDirException {
     checkEmpty(request.dataDir());
     try (StoreSource.Opened source = open()) {
       return install(source);
@@ -137,7 +139,7 @@ public final class SnapshotRestore {
     return request.source().open(progress);
   }
 
-  private MemberIdentity install(StoreSource.Opened source) throws IOException, DataDirException {
+  private Restored install(StoreSource.Opened source) throws IOException, DataDirException {
     Path dataDir = request.dataDir();
     Path part = dataDir.resolve(PARTIAL);
     Path member = dataDir.resolve(DataDirLayout.MEMBER);
@@ -146,12 +148,12 @@ public final class SnapshotRestore {
     boolean done = false;
     try {
       DataDir.create(dataDir);
-      MemberIdentity identity = build(source, part);
+      Restored restored = build(source, part);
       written = DurableFile.rename(part, member);
       DurableFile.syncName(member);
       DurableFile.syncName(dataDir);
       done = true;
-      return identity;
+      return restored;
     } finally {
       if (!done) {
         FileTrees.delete(written);
@@ -187,7 +189,7 @@ public final class SnapshotRestore {
     return false;
   }
 
-  private MemberIdentity build(StoreSource.Opened source, Path member) throws IOException {
+  private Restored build(StoreSource.Opened source, Path member) throws IOException {
     DataDir.create(member);
     Path store = member.resolve(DataDir.STORE);
     DataDir.create(store);
@@ -210,7 +212,7 @@ public final class SnapshotRestore {
     IdentityFile.write(member, new DataDir.Owner(identity, initialMembers), ClusterFormat.MINIMUM);
     Files.createFile(member.resolve(DataDir.RESTORED));
     new EtcdPaths(member).update(Optional.of(LmdbStore.file(store)));
-    return identity;
+    return new Restored(identity, fork);
   }
 
   private Fork fork(Bytes digest, long revision, Ancestry before) throws BadSnapshotException {

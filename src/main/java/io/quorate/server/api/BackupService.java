@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import static io.quorate.node.commands.ProtoBytes.string;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
 import io.quorate.base.EtcdException;
@@ -114,13 +115,22 @@ record BackupService(
     // Read after the view was opened, so these users are at least as new as its keys.
     AuthState auth = state.auth();
     authenticator.requester(call.context()).checkRoot(auth);
+    Ancestry ancestry = AncestryTable.read(view);
     ProofResponse.Builder response =
         ProofResponse.newBuilder()
             .setHeader(ResponseHeaderCodec.message(facts, view.revision()))
             .setAppliedIndex(state.summary().appliedIndex())
-            .setAncestry(string(AncestryTable.read(view).encode()));
+            .setAncestry(string(ancestry.encode()));
     if (request.getAfter() <= 0) {
       return response.setRevision(view.revision()).build();
+    }
+    if (ancestry.forks().stream()
+        .anyMatch(fork ->
+            fork.skips()
+                && fork.inherited() < request.getAfter()
+                && request.getAfter() < fork.firstRevision())) {
+      // This store has never had that revision, whereas a compacted one would hide the loss.
+      throw EtcdError.FUTURE_REV.exception();
     }
     HistoryProof proof = prover.prove(view, request.getAfter(), expected, request.getTo());
     List<TimeMark> times =

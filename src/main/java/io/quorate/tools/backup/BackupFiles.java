@@ -149,7 +149,10 @@ public final class BackupFiles {
       boolean hasHead = format.equals(format(FormatVersions.BACKUP_WITH_HEAD));
       if (!hasHead && !format.equals(format(FormatVersions.BACKUP))) {
         throw new BackupException.Damaged(
-            part.name(), "is not a backup file that this version supports");
+            part.name(),
+            format.length() < FORMAT_BYTES
+                ? "is truncated"
+                : "is not a backup file that this version supports");
       }
       ChunkSeal seal =
           key.isEmpty()
@@ -235,15 +238,16 @@ public final class BackupFiles {
 
   /** Deletes {@code parts}, in their order, and then the history files of their bases. */
   void delete(Collection<BackupPart> parts) throws IOException {
-    Listing listing = listing();
     for (BackupPart part : parts) {
       Progress.current().report("deleting " + part.name(), 0, 0);
       target.delete(part.name());
     }
-    for (BackupPart base : parts.stream().filter(BackupPart::isBase).toList()) {
-      Optional<String> history = listing.historyName(base);
-      if (history.isPresent()) {
-        target.delete(history.get());
+    for (String chain :
+        parts.stream().filter(BackupPart::isBase).map(BackupPart::chainName).toList()) {
+      for (String name : target.names()) {
+        if (name.startsWith(chain) && name.endsWith(".history")) {
+          target.delete(name);
+        }
       }
     }
   }

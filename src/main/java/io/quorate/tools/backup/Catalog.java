@@ -4,6 +4,7 @@ import io.quorate.base.Ancestry;
 import io.quorate.base.Ancestry.Fork;
 import io.quorate.core.mvcc.RevisionTimes.TimeMark;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -71,27 +72,14 @@ public final class Catalog {
               one -> one.base().time().isAfter(loss) && !one.base().time().isAfter(part.baseTime()))
           .toList();
     }
-
-    /** How it began, in words that follow its ID. */
-    public String origin() {
-      return fork.map(Timeline::origin).orElse("has no recorded parent");
-    }
-
-    private static String origin(Fork fork) {
-      return "began at %s with a %s from revision %d of %s"
-          .formatted(
-              fork.time(),
-              fork.cause().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-              fork.revision(),
-              fork.parent() == Ancestry.UNKNOWN
-                  ? "a snapshot"
-                  : "timeline " + Long.toHexString(fork.parent()));
-    }
   }
+
+  /** A timeline has ended if it has had no backup for this long, while its child has. */
+  private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
   private final Listing listing;
   private final Map<Long, Fork> forks;
-  private final Map<String, String> damage;
+  private final Map<BackupPart, String> damage;
   private final SequencedMap<Long, Timeline> timelines = new LinkedHashMap<>();
 
   /** The catalog of {@code listing}. Of two {@code forks} of one timeline, the first counts. */
@@ -100,16 +88,16 @@ public final class Catalog {
         listing,
         forks.stream().collect(Collectors.toMap(Fork::timeline, fork -> fork, (one, _) -> one)),
         Map.of());
-  }
-
-  private Catalog(Listing listing, Map<Long, Fork> forks, Map<String, String> damage) {
-    this.listing = listing;
-    this.forks = forks;
-    this.damage = damage;
     listing.parts().stream()
         .sorted(BackupPart.IN_ORDER)
         .collect(Collectors.groupingBy(listing::timeline, LinkedHashMap::new, Collectors.toList()))
         .forEach((id, parts) -> timelines.put(id, timeline(id, parts)));
+  }
+
+  private Catalog(Listing listing, Map<Long, Fork> forks, Map<BackupPart, String> damage) {
+    this.listing = listing;
+    this.forks = forks;
+    this.damage = damage;
   }
 
   /** The timeline {@code id} as if it had only {@code parts}, which are in order. */
@@ -136,11 +124,16 @@ public final class Catalog {
 
   /** The same catalog with one more damaged file; throws {@code found} if it is known. */
   public Catalog with(BackupException.Damaged found) throws BackupException {
-    Map<String, String> more = new HashMap<>(damage);
-    if (more.put(found.file(), String.valueOf(found.getMessage())) != null) {
+    Map<BackupPart, String> more = new HashMap<>(damage);
+    BackupPart part = BackupPart.parse(found.file()).orElseThrow(() -> found);
+    if (more.put(part, String.valueOf(found.getMessage())) != null) {
       throw found;
     }
-    return new Catalog(listing, forks, more);
+    Catalog next = new Catalog(listing, forks, more);
+    Timeline damaged = timeline(part);
+    next.timelines.putAll(timelines);
+    next.timelines.put(damaged.id(), next.timeline(damaged.id(), damaged.parts()));
+    return next;
   }
 
   public Listing listing() {
@@ -162,8 +155,50 @@ public final class Catalog {
     return Optional.ofNullable(forks.get(timeline));
   }
 
+  /** Says so if a timeline has begun after the last backup, and its first base is not there. */
+  public Optional<String> missingTimeline() {
+    String last = newest().map(one -> one.last().chainName()).orElse("");
+    return listing.timelines().entrySet().stream()
+        .filter(chain -> !timelines.containsKey(chain.getValue()))
+        .map(Map.Entry::getKey)
+        // A name is the ID of the cluster, a dash and a time.
+        .filter(chain ->
+            chain
+                    .substring(chain.indexOf('-'))
+                    .compareTo(last.substring(Math.max(0, last.indexOf('-'))))
+                > 0)
+        .findAny()
+        .map(chain -> "the base of " + chain + ", the first backup of a new timeline, is missing");
+  }
+
+  /** What is wrong with the records of the timelines, one line each. */
+  public List<String> faults() {
+    Stream<String> damaged =
+        timelines.values().stream()
+            .filter(one -> one.fork().isEmpty())
+            .flatMap(one -> listing.historyName(one.last()).stream())
+            .map(name -> name + " is damaged; the next base brings a new copy");
+    return Stream.concat(missingTimeline().stream(), damaged).toList();
+  }
+
+  /** How {@code timeline} began, in words that follow its ID. */
+  public String origin(Timeline timeline) {
+    return timeline
+        .fork()
+        .map(fork ->
+            "began at %s with a %s from revision %d of %s"
+                .formatted(
+                    fork.time(),
+                    fork.cause().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    fork.revision(),
+                    fork.parent() == Ancestry.UNKNOWN
+                        ? "a snapshot"
+                        : "timeline " + Long.toHexString(fork.parent())))
+        .orElse("has no recorded parent");
+  }
+
   private Optional<String> damage(BackupPart part) {
-    return damage.isEmpty() ? Optional.empty() : Optional.ofNullable(damage.get(part.name()));
+    return Optional.ofNullable(damage.get(part));
   }
 
   /** Why the state of {@code part} cannot be restored, in one line, as far as that is known. */
@@ -188,13 +223,28 @@ public final class Catalog {
   public SequencedMap<Long, Long> lineage(long timeline, long revision) {
     SequencedMap<Long, Long> lineage = new LinkedHashMap<>(Map.of(timeline, revision));
     for (Fork fork = forks.get(timeline); fork != null; fork = forks.get(fork.parent())) {
-      long inherited = Math.min(lineage.lastEntry().getValue(), fork.revision());
+      long inherited = Math.min(lineage.lastEntry().getValue(), fork.inherited());
       if (fork.parent() == Ancestry.UNKNOWN
           || lineage.putIfAbsent(fork.parent(), inherited) != null) {
         break;
       }
     }
     return lineage;
+  }
+
+  /**
+   * Whether an operator has begun the timeline {@code next}, and {@code former} has not gone on
+   * beside it. A parent may still run while its child is prepared, but then its backups stop.
+   */
+  public boolean replaces(long next, Timeline former) {
+    Instant end = former.last().time();
+    Timeline own = timelines.get(next);
+    boolean hasStopped =
+        own != null
+            && lineage(next, 0).containsKey(former.id())
+            && end.plus(PAUSE_MAX).isBefore(own.last().time());
+    return next != former.id()
+        && fork(next).filter(fork -> hasStopped || !end.isAfter(fork.time())).isPresent();
   }
 
   /** Whether two timelines are known to descend from the same one. */
@@ -212,8 +262,8 @@ public final class Catalog {
     List<BackupPart> inherited = new ArrayList<>();
     for (Timeline one : timelines.values()) {
       Long last = lineage.get(one.id());
-      if (last != null
-          && (one.id() == timeline || one.parts().stream().noneMatch(listing::isMarked))) {
+      boolean hasOneHistory = one.parts().stream().noneMatch(listing::isMarked);
+      if (last != null && (one.id() == timeline || (hasOneHistory && replaces(timeline, one)))) {
         Set<Instant> lost =
             one.parts().stream()
                 .filter(part -> part.revision() > last)

@@ -15,7 +15,7 @@ class ForkRequestTest {
   private static final Instant TIME = Instant.ofEpochMilli(300);
 
   private static ForkRequest skippingTo(long revision) {
-    return new ForkRequest(7, 9, revision, TIME, Cause.REPAIR);
+    return new ForkRequest(7, 9, revision, TIME, Cause.REPAIR, 0);
   }
 
   @Test
@@ -38,7 +38,7 @@ class ForkRequestTest {
     MemberChange plain =
         MemberChange.keepOnly(new ClusterMember(1, "", List.of(), List.of(), false));
     String step = "05" + "0000000000000001" + "04" + "00000000";
-    String fork = "06" + "0000000000000007" + "0000000000000009" + "0c" + "ac02" + "03";
+    String fork = "06" + "0000000000000007" + "0000000000000009" + "0c" + "ac02" + "03" + "00";
     assertLayout(plain, "0000000000000000" + "01" + step);
     assertLayout(plain.with(skippingTo(12)), "0000000000000000" + "02" + fork + step);
   }

@@ -68,7 +68,7 @@ class SnapshotRestoreTest {
   }
 
   private static MemberIdentity restore(SnapshotRestore.Request request) throws DataDirException {
-    return SnapshotRestore.restore(request, (bytes, total) -> {});
+    return SnapshotRestore.restore(request, (bytes, total) -> {}).identity();
   }
 
   private static ServerConfig config(String name) throws ConfigException {

@@ -464,10 +464,11 @@ final class BackupScenario implements AutoCloseable {
     wasEverDisturbed = wasDisturbed;
     String named = "--backup=" + made.part().name();
     assertThat(restore(dataDir, made, named, "--users=earlier")).as(output).isTrue();
-    String printed = output.replaceFirst("(?s).*, and add ([^\\n]*).*", "$1");
-    restores.add(
-        new Restored(
-            made, List.of((named + " --users=earlier " + printed).split(" ")), restoredCluster()));
+    String pair =
+        named + " --users=earlier --initial-cluster=a=http://a:2380,b=http://b:2380 --name=";
+    assertThat(restore(next("first"), made, (pair + "a").split(" "))).as(output).isTrue();
+    String printed = output.replaceFirst("(?s).*, and add([^\\n]*).*", "$1");
+    restores.add(new Restored(made, List.of((pair + "b" + printed).split(" ")), restoredCluster()));
     long used = highestRevision;
     users = made.state().users();
     start();

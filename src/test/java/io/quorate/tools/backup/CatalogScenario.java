@@ -169,7 +169,7 @@ final class CatalogScenario {
     cluster = serial++ + 1;
     log.add("%s restore %s as %x, recorded %b".formatted(second, part.name(), cluster, isRecorded));
     if (isRecorded) {
-      fork(cluster, target.catalog().listing().timeline(part), Ancestry.Cause.RESTORE);
+      fork(cluster, target.catalog().listing().timeline(part), Ancestry.Cause.RESTORE, 0);
     } else {
       long first = Ancestry.firstRevisionAt(now());
       append(first, store.history().lastEntry().getValue(), first);
@@ -182,7 +182,13 @@ final class CatalogScenario {
 
   private void force() {
     loseWrites();
-    fork(serial++ + 1, timeline, Ancestry.Cause.FORCED_CLUSTER);
+    // The survivor may be a former leader, with entries that the others have replaced.
+    int uncommitted = random.nextInt(3);
+    for (int i = 0; i < uncommitted; i++) {
+      write();
+      keysByRevision.computeIfAbsent(store.revision(), _ -> new HashSet<>()).add(store.keys());
+    }
+    fork(serial++ + 1, timeline, Ancestry.Cause.FORCED_CLUSTER, uncommitted);
   }
 
   private void loseWrites() {
@@ -190,13 +196,14 @@ final class CatalogScenario {
         store.at(Math.max(Math.max(1, store.compacted()), store.revision() - random.nextInt(4)));
   }
 
-  private void fork(long id, long parent, Ancestry.Cause cause) {
+  private void fork(long id, long parent, Ancestry.Cause cause, int uncommitted) {
     long revision = store.revision();
     if (random.nextInt(3) > 0) {
       long first = Ancestry.firstRevisionAt(now());
       append(first, new Write(store.keys(), second.getEpochSecond()), first);
     }
-    target.forks.add(new Fork(id, cluster, parent, revision, store.revision(), now(), cause));
+    target.forks.add(
+        new Fork(id, cluster, parent, revision, store.revision(), now(), cause, uncommitted));
     timeline = id;
     chain.clear();
     isUnrecorded = false;
@@ -329,7 +336,9 @@ final class CatalogScenario {
         }
       } catch (Refusal refusal) {
         boolean needsUsers =
-            users.isEmpty() && saved.values().stream().anyMatch(one -> one.users() != 0);
+            users.isEmpty()
+                && (saved.values().stream().anyMatch(one -> one.users() != 0)
+                    || target.damaged.stream().anyMatch(BackupPart::isBase));
         assertThat(hasOneAnswer && !needsUsers).as("refused: %s", refusal.getMessage()).isFalse();
         assertThat(refusal.choices().isEmpty() && hasOneAnswer)
             .as("no choice: %s", refusal.getMessage())

@@ -1,6 +1,7 @@
 package io.quorate.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.Bytes;
 import io.quorate.client.Client;
@@ -9,6 +10,7 @@ import io.quorate.client.Interval;
 import io.quorate.client.Put;
 import io.quorate.client.Range;
 import io.quorate.client.RangeResult;
+import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.server.TestMember;
 import io.quorate.testkit.Folders;
 import io.quorate.tools.backup.plan.Manifest;
@@ -320,6 +322,8 @@ class ExactRestoreTest {
     String first = restored(members, "--name=a");
     String id = first.replaceFirst("(?s).* --manifest (\\w+).*", "$1");
     String printed = first.replaceFirst("(?s).*, and add ([^\n]*).*", "$1");
+    assertThat(refused(members, "--name=b")).contains("add --manifest " + id + " to join it");
+    assertThat(restored(members, "--name=b", "--manifest=new")).doesNotContain(id);
     restored();
     replaceMember();
     get(client.auth().addRole("later"));
@@ -341,6 +345,29 @@ class ExactRestoreTest {
   }
 
   @Test
+  void aManifestDoesNotRepeatTheRevisionsOfItsCluster() throws Exception {
+    backUp();
+    String again = restored().replaceFirst("(?s).* --manifest (\\w+).*", "--manifest=$1");
+    replaceMember();
+    put("a");
+    backUp();
+
+    assertThat(refused(again)).contains("this member was restored before");
+  }
+
+  @Test
+  void aForcedClusterTellsAnEarlierJobThatItLacksARevision() throws Exception {
+    long last = put("a");
+    stop();
+    UtlRun.ok("force-new-cluster", dir().toString());
+    replaceMember();
+
+    assertThatThrownBy(
+            () -> get(client.maintenance().proof(last + 1, Fingerprint.EMPTY.encode(), 0)))
+        .hasMessageContaining("future revision");
+  }
+
+  @Test
   void oneCommandRestoresAllMembers() throws Exception {
     put("a");
     backUp();
@@ -357,6 +384,7 @@ class ExactRestoreTest {
         .satisfies(ids -> assertThat(ids.getFirst()).isEqualTo(ids.getLast()));
     assertThat(refused("--all-members", "--initial-cluster=../a=http://a:2380"))
         .contains("cannot name a directory");
+    assertThat(refused("--all-members", "--initial-cluster=")).contains("names no member");
   }
 
   @Test

@@ -142,10 +142,10 @@ class PlannerTest {
   }
 
   @Test
-  void asksWhichClusterIsMeantWhileACopyRunsBesideItsParent() {
+  void asksWhichClusterIsMeantWhileACopyRunsBesideItsParent() throws IOException {
     BackupPart parent = base(1, 5, 10);
     BackupPart copy = base(2, 100, 50);
-    target.with(parent, next(parent, 5, 70), copy, next(copy, 100, 71));
+    target.with(parent, next(parent, 5, 70), copy, next(copy, 100, 71), base(2, 100, 72));
     target.forks.add(new Fork(2, 2, 1, 5, 100, Instant.ofEpochSecond(40), Ancestry.Cause.RESTORE));
 
     for (Request.Point point :
@@ -156,6 +156,33 @@ class PlannerTest {
           .extracting(Plan::timeline)
           .containsExactlyInAnyOrder(1L, 2L);
     }
+    assertThat(target.catalog().inherited(2)).allMatch(part -> part.cluster() == 2);
+
+    target.with(base(2, 100, 90_000));
+    assertThat(target.planner().plan(request(new Request.Latest())).timeline()).isEqualTo(2);
+    assertThat(target.catalog().inherited(2)).contains(parent);
+  }
+
+  @Test
+  void asksForTheUsersIfALaterChainHasAnotherKey() {
+    BackupPart old = base(1, 5, 10);
+    BackupPart unreadable = base(1, 9, 20);
+    target.with(old, unreadable).damaged.add(unreadable);
+
+    assertThatThrownBy(() -> target.planner().plan(request(new Request.Revision(5))))
+        .hasMessageContaining(unreadable.name() + " cannot be read");
+  }
+
+  @Test
+  void doesNotTakeTheParentForATimelineWhoseOnlyBaseIsMissing() {
+    BackupPart parent = base(9, 5, 10);
+    target.with(parent).names.add(base(2, 100, 50).historyName(2));
+
+    Refusal refusal =
+        catchThrowableOfType(
+            Refusal.class, () -> target.planner().plan(request(new Request.Latest())));
+    assertThat(refusal.reason()).endsWith("the first backup of a new timeline, is missing");
+    assertThat(refusal.choices()).extracting(plan -> plan.point().later()).containsExactly(parent);
   }
 
   @Test

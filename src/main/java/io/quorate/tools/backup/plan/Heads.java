@@ -10,10 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The heads of the parts that a planner has read. For one thread. */
 final class Heads {
   final Catalog.Contents contents;
+
+  /** What is wrong with the files that were passed over. */
+  final Set<String> ignored = new TreeSet<>();
+
   private final Map<BackupPart, Optional<PartHead>> known = new HashMap<>();
 
   Heads(Catalog.Contents contents) {

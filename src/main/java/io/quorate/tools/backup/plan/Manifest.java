@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -44,17 +46,31 @@ public record Manifest(
     Map<String, String> options) {
   private static final Pattern NAME = Pattern.compile("restore-[0-9a-f]{16}\\.manifest");
 
+  private static final String RESTORED = "--name=";
+
   /** The file of the manifest of {@code cluster}. */
   public static String name(long cluster) {
     return "restore-%016x.manifest".formatted(cluster);
   }
 
-  /** The manifest of {@code plan}, whose execution has begun {@code fork}. */
+  /** The manifest of {@code plan}, which will begin {@code fork}. */
   public static Manifest of(Plan plan, Fork fork, Map<String, String> options) {
     RestorePoint point = plan.point();
     List<BackupPart> files =
         Stream.concat(Stream.of(point.chain().base()), point.changes().stream()).toList();
     return new Manifest(fork, plan.request().flags(), files, plan.users(), options);
+  }
+
+  /** This manifest after it has led to {@code made}, for the {@code members} with these names. */
+  public Manifest after(Fork made, Collection<String> members) {
+    Map<String, String> more = new HashMap<>(options);
+    members.forEach(name -> more.put(RESTORED + name, ""));
+    return new Manifest(made, request, files, users, more);
+  }
+
+  /** Whether the member {@code name} was restored, as far as the target could record that. */
+  public boolean hasRestored(String name) {
+    return options.containsKey(RESTORED + name);
   }
 
   /** Whether {@code other} asks for nothing but what the first restore has asked for. */
@@ -101,12 +117,24 @@ public record Manifest(
     return files.has(name(cluster)) ? read(files.target(), name(cluster)) : Optional.empty();
   }
 
-  /** All manifests in {@code target}; fails if one is damaged. */
-  public static List<Manifest> all(BackupTarget target) throws IOException {
+  /** Whether {@code other} gives the same members the same state. */
+  public boolean isLike(Manifest other) {
+    return files.equals(other.files)
+        && fork.revision() == other.fork.revision()
+        && options.entrySet().containsAll(other.options.entrySet());
+  }
+
+  /** All manifests in {@code target}; fails at a damaged one if each is needed. */
+  public static List<Manifest> all(BackupTarget target, boolean needsEach) throws IOException {
     List<Manifest> all = new ArrayList<>();
     for (String name : target.names("restore-", "")) {
       if (NAME.matcher(name).matches()) {
-        all.add(read(target, name).orElseThrow(() -> new BackupException(name + " is damaged")));
+        Optional<Manifest> read = read(target, name);
+        if (read.isEmpty() && needsEach) {
+          throw new BackupException(
+              name + " is damaged; delete it, unless a member has yet to be restored");
+        }
+        read.ifPresent(all::add);
       }
     }
     return all;

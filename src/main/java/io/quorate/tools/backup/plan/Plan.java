@@ -5,6 +5,7 @@ import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.Catalog;
 import io.quorate.tools.backup.Catalog.Timeline;
 import io.quorate.tools.backup.RestorePoint;
+import io.quorate.tools.cli.HumanBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,28 +44,37 @@ public record Plan(
   }
 
   /** Describes this plan, and the writes in {@code catalog} that the restored cluster lacks. */
-  public List<String> lines(Catalog catalog) {
+  public List<String> lines(Catalog catalog, long storeBytes) {
     BackupPart base = point.chain().base();
     List<String> lines = new ArrayList<>();
     lines.add("point:    " + pointText());
     lines.add(
-        "timeline: " + Long.toHexString(timeline) + ", which " + catalog.timeline(base).origin());
+        "timeline: "
+            + Long.toHexString(timeline)
+            + ", which "
+            + catalog.origin(catalog.timeline(base)));
     int more = point.changes().size();
     lines.add("files:    " + base.name() + (more == 0 ? "" : " and " + more + " more"));
     lines.add("users:    those of " + usersText());
     Map<Long, Long> lineage = catalog.lineage(timeline, point.revision());
+    long newest = catalog.newest().orElseThrow().id();
+    Map<Long, Long> present = catalog.lineage(newest, Long.MAX_VALUE);
     for (Timeline other : catalog.timelines()) {
       long kept =
           lineage.getOrDefault(other.id(), other.fork().map(Fork::firstRevision).orElse(0L));
-      BackupPart last = other.last();
-      boolean isLater = lineage.containsKey(other.id()) || last.time().isAfter(base.time());
-      if (isLater && last.revision() > kept) {
+      // What an earlier fork has lost is not lost again.
+      long had = present.getOrDefault(other.id(), other.id() == timeline ? Long.MAX_VALUE : 0);
+      long last = Math.min(had, other.last().revision());
+      if (last > kept) {
         lines.add(
-            "discards: revisions %d to %d of timeline %s, backed up until %s"
-                .formatted(kept + 1, last.revision(), Long.toHexString(other.id()), last.time()));
+            "discards: revisions %d to %d of timeline %s"
+                .formatted(kept + 1, last, Long.toHexString(other.id())));
       }
     }
     lines.add("discards: all writes that no backup has");
+    lines.add(
+        "space:    about %s for each member, and briefly up to twice that"
+            .formatted(HumanBytes.of(storeBytes)));
     return lines;
   }
 }

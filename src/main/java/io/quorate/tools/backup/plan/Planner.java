@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -43,6 +44,11 @@ public final class Planner {
     return catalog;
   }
 
+  /** What is wrong with the files whose users could not be compared, one line each. */
+  public List<String> warnings() {
+    return List.copyOf(heads.ignored);
+  }
+
   /** Carries out a plan. */
   public interface Execution<T> {
     T run(Plan plan) throws IOException;
@@ -53,19 +59,27 @@ public final class Planner {
    * have another plan, or else choices.
    */
   public <T> T execute(Request request, Execution<T> execution) throws IOException {
+    return avoidingDamage(() -> execution.run(plan(request)));
+  }
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  /** Repeats {@code attempt} for as long as it fails at a file that is not known to be damaged. */
+  private <T> T avoidingDamage(Attempt<T> attempt) throws IOException {
     while (true) {
-      Plan plan = plan(request);
       try {
-        return execution.run(plan);
+        return attempt.run();
       } catch (IOException | RuntimeException e) {
-        Throwable cause = e;
-        while (cause != null && !(cause instanceof BackupException.Damaged)) {
-          cause = cause.getCause();
-        }
-        if (cause == null) {
-          throw e;
-        }
-        catalog = catalog.with((BackupException.Damaged) cause);
+        catalog =
+            catalog.with(
+                switch (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .toList()
+                    .getLast()) {
+                  case BackupException.Damaged found -> found;
+                  default -> throw e;
+                });
       }
     }
   }
@@ -102,19 +116,18 @@ public final class Planner {
   }
 
   private Plan decide(Request request) throws IOException {
-    while (true) {
-      try {
-        RestorePoint point = new PointSearch(catalog, heads, request, now).find();
-        heads.of(List.of(point.chain().base()));
-        heads.of(point.changes());
-        BackupPart users = new UsersChoice(catalog, heads, request, point).find();
-        Optional<Boolean> isEnabled = heads.of(users).map(head -> head.auth().isEnabled());
-        return new Plan(
-            request, point, catalog.listing().timeline(point.later()), users, isEnabled);
-      } catch (BackupException.Damaged e) {
-        catalog = catalog.with(e);
-      }
-    }
+    return avoidingDamage(() -> {
+      RestorePoint point = open(new PointSearch(catalog, heads, request, now).find());
+      BackupPart users = new UsersChoice(catalog, heads, request, point).find();
+      Optional<Boolean> isEnabled = heads.of(users).map(head -> head.auth().isEnabled());
+      return new Plan(request, point, catalog.listing().timeline(point.later()), users, isEnabled);
+    });
+  }
+
+  private RestorePoint open(RestorePoint point) throws IOException {
+    heads.of(point.chain().base());
+    heads.of(point.changes());
+    return point;
   }
 
   /** The timelines that {@code request} admits; a named backup is the last part of the only one. */
@@ -125,17 +138,12 @@ public final class Planner {
   /** All chains, as far as their files can be opened, by the times of their bases. */
   public List<Chain> restorable() throws IOException {
     for (BackupPart base : chains().map(Chain::base).toList()) {
-      for (boolean isChecked = false; !isChecked; ) {
-        try {
-          for (Chain chain : chains().filter(one -> one.base().equals(base)).toList()) {
-            heads.of(List.of(base));
-            heads.of(RestorePoint.of(chain, chain.last()).changes());
-          }
-          isChecked = true;
-        } catch (BackupException.Damaged e) {
-          catalog = catalog.with(e);
+      avoidingDamage(() -> {
+        for (Chain chain : chains().filter(one -> one.base().equals(base)).toList()) {
+          open(RestorePoint.of(chain, chain.last()));
         }
-      }
+        return base;
+      });
       heads.forget();
     }
     return chains().toList();

@@ -48,7 +48,8 @@ final class PointSearch {
     List<Timeline> all = catalog.timelines();
     List<Timeline> chosen =
         all.stream()
-            .filter(one -> request.cluster().map(id -> isOf(one, id)).orElse(true))
+            .filter(
+                one -> request.cluster().map(id -> isOf(one, id) || one.id() == id).orElse(true))
             .toList();
     if (all.isEmpty()) {
       throw new Refusal("there is no backup", List.of());
@@ -130,8 +131,14 @@ final class PointSearch {
             .filter(one -> request.connected().equals(Optional.of(one.last().cluster())))
             .toList();
     List<Timeline> all = own.isEmpty() ? narrow(scope, one -> request.at(one.last())) : own;
+    Optional<String> missing = catalog.missingTimeline();
+    if (missing.isPresent() && request.backup().isEmpty()) {
+      throw new Refusal(missing.get(), lastBackups(all));
+    }
     List<Timeline> open =
-        all.stream().filter(one -> all.stream().noneMatch(next -> replaces(next, one))).toList();
+        all.stream()
+            .filter(one -> all.stream().noneMatch(next -> catalog.replaces(next.id(), one)))
+            .toList();
     if (open.size() != 1) {
       throw new Refusal(
           "the target has several timelines, and none is known to replace the others",
@@ -153,16 +160,6 @@ final class PointSearch {
             ? lastBackups(
                 catalog.timelines().stream().filter(one -> one.id() != timeline.id()).toList())
             : List.of(request.at(timeline.chains().getLast().last())));
-  }
-
-  /** Whether an operator has begun {@code next}, and {@code former} has not gone on beside it. */
-  private boolean replaces(Timeline next, Timeline former) {
-    boolean isAncestor = catalog.lineage(next.id(), 0).containsKey(former.id());
-    return next.id() != former.id()
-        && next.fork()
-            .map(fork -> isAncestor ? next.last().baseTime() : fork.time())
-            .filter(former.last().time()::isBefore)
-            .isPresent();
   }
 
   private List<Request> lastBackups(List<Timeline> timelines) {
@@ -258,6 +255,16 @@ final class PointSearch {
   /** The state before a whole second. */
   private RestorePoint before(Instant moment) throws IOException {
     Instant given = request.asTyped(moment);
+    // Backups around that time show that the connected cluster was running.
+    List<Chain> own =
+        chains()
+            .filter(one ->
+                request.connected().equals(Optional.of(one.base().cluster()))
+                    && covers(one, moment))
+            .toList();
+    if (own.size() == 1) {
+      return inChanges(own.getFirst(), moment);
+    }
     List<Timeline> live =
         narrow(
             scope.stream()
@@ -295,7 +302,7 @@ final class PointSearch {
 
   private Optional<RestorePoint> before(Timeline timeline, Instant moment) throws IOException {
     for (Chain chain : timeline.chains().reversed()) {
-      if (!chain.base().time().isAfter(moment) && !chain.last().time().isBefore(moment)) {
+      if (covers(chain, moment)) {
         return Optional.of(inChanges(chain, moment));
       }
     }
@@ -305,6 +312,10 @@ final class PointSearch {
     return next.isEmpty() || isAfterLoss(timeline, next.get(), moment)
         ? Optional.empty()
         : inBase(timeline, next.get(), moment);
+  }
+
+  private static boolean covers(Chain chain, Instant moment) {
+    return !chain.base().time().isAfter(moment) && !chain.last().time().isBefore(moment);
   }
 
   private RestorePoint inChanges(Chain chain, Instant moment) throws IOException {

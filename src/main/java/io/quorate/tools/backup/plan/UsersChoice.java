@@ -7,6 +7,7 @@ import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.Catalog;
 import io.quorate.tools.backup.Catalog.Timeline;
+import io.quorate.tools.backup.Chain;
 import io.quorate.tools.backup.RestorePoint;
 import java.io.IOException;
 import java.util.Comparator;
@@ -55,9 +56,9 @@ record UsersChoice(Catalog catalog, Heads heads, Request request, RestorePoint p
     options.put(Request.LATEST, options.lastEntry().getValue());
     for (BackupPart end : ends) {
       Optional<BackupPart> readable = lastReadable(end);
-      if (!readable.equals(Optional.of(end))
-          && later.filter(NOBODY::equals).isEmpty()
-          && later.isPresent()) {
+      // Without any users so far, a damaged file in a chain that has the right key is no reason.
+      boolean hasNone = later.equals(Optional.of(NOBODY)) && hasReadableBase(end);
+      if (!readable.equals(Optional.of(end)) && later.isPresent() && !hasNone) {
         doubt = Optional.of("the users and roles in %s cannot be read".formatted(end.name()));
       }
       if (end.equals(ends.getFirst())) {
@@ -112,6 +113,15 @@ record UsersChoice(Catalog catalog, Heads heads, Request request, RestorePoint p
         .toList();
   }
 
+  private boolean hasReadableBase(BackupPart part) throws IOException {
+    for (Chain chain : catalog.timeline(part).chains()) {
+      if (chain.base().time().equals(part.baseTime())) {
+        return usersOf(chain.base()).isPresent();
+      }
+    }
+    return false;
+  }
+
   private Optional<BackupPart> lastReadable(BackupPart end) throws IOException {
     List<BackupPart> parts = catalog.timeline(end).parts();
     for (BackupPart part :
@@ -128,6 +138,7 @@ record UsersChoice(Catalog catalog, Heads heads, Request request, RestorePoint p
     try {
       return heads.of(part).map(head -> AuthCodec.encode(head.auth()));
     } catch (BackupException.Damaged e) {
+      heads.ignored.add(String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }

@@ -94,11 +94,12 @@ final class BackupListCommand implements Callable<Integer> {
     } catch (IOException e) {
       note("Warning: " + e.getMessage());
     }
+    catalog.faults().forEach(this::note);
     Set<BackupPart> inherited =
         catalog.newest().map(one -> Set.copyOf(catalog.inherited(one.id()))).orElse(Set.of());
     for (Timeline timeline : catalog.timelines()) {
-      if (timeline.fork().isPresent() || catalog.timelines().size() > 1) {
-        note("timeline %s %s".formatted(Long.toHexString(timeline.id()), timeline.origin()));
+      if (!catalog.listing().timelines().isEmpty() || catalog.timelines().size() > 1) {
+        note("timeline %s %s".formatted(Long.toHexString(timeline.id()), catalog.origin(timeline)));
       }
       for (BackupPart last : timeline.lasts()) {
         catalog.obstacle(timeline, last).ifPresent(this::note);
@@ -115,7 +116,8 @@ final class BackupListCommand implements Callable<Integer> {
 
   private static void checkAge(Catalog catalog, Duration most) throws BackupException {
     Timeline newest = catalog.newest().orElseThrow(() -> new BackupException("there is no backup"));
-    Optional<String> obstacle = catalog.obstacle(newest, newest.last());
+    Optional<String> obstacle =
+        catalog.missingTimeline().or(() -> catalog.obstacle(newest, newest.last()));
     if (obstacle.isPresent()) {
       throw new BackupException(obstacle.get());
     }

@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.base.Ancestry;
 import io.quorate.base.Ancestry.Fork;
 import io.quorate.core.lease.LeaseLimits;
 import io.quorate.node.datadir.SnapshotRestore.ClusterFlags;
@@ -11,14 +12,12 @@ import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.BackupSource;
 import io.quorate.tools.backup.BackupTarget;
-import io.quorate.tools.backup.RestorePoint;
 import io.quorate.tools.backup.SpaceCheck;
 import io.quorate.tools.backup.plan.Manifest;
 import io.quorate.tools.backup.plan.Plan;
 import io.quorate.tools.backup.plan.Planner;
 import io.quorate.tools.backup.plan.Refusal;
 import io.quorate.tools.backup.plan.Request;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.utl.flags.NewMember;
 import io.quorate.tools.utl.flags.RowCheck;
 import java.io.IOException;
@@ -103,7 +102,10 @@ final class BackupRestoreCommand implements Callable<Integer> {
   @Option(
       names = "--manifest",
       paramLabel = "ID",
-      description = "restore a member of this cluster ID exactly as its first member was restored")
+      description = {
+        "restore one more member of this cluster ID, exactly as the first one;",
+        "or new, to begin a cluster although an earlier one lacks this member"
+      })
   private Optional<String> manifest = Optional.empty();
 
   @Option(
@@ -132,9 +134,19 @@ final class BackupRestoreCommand implements Callable<Integer> {
     if (leaseTtl.filter(ttl -> ttl < 1 || ttl > LeaseLimits.TTL_SECONDS_MAX).isPresent()) {
       throw new BackupException(TTL + " must be from 1 to " + LeaseLimits.TTL_SECONDS_MAX);
     }
+    if (member.bump().filter(bump -> bump < 0 || bump > Long.MAX_VALUE / 2).isPresent()) {
+      throw new BackupException(
+          "--bump-revision is "
+              + Long.toUnsignedString(member.bump().get())
+              + ", beyond the last revision");
+    }
     refuseTogether("--revision", "--time");
     refuseTogether("--all-members", "--name", "--initial-advertise-peer-urls", "--manifest");
     refuseTogether("--manifest", "--dry-run");
+    if (isWhole && !isGiven(MEMBERS)) {
+      throw new BackupException("--all-members needs " + MEMBERS);
+    }
+    newCluster(Map.of()).members();
     Optional<Path> file = target.file();
     if (file.isPresent()) {
       restoreSnapshot(file.get());
@@ -143,13 +155,13 @@ final class BackupRestoreCommand implements Callable<Integer> {
     try (BackupTarget open = target.open()) {
       BackupFiles files = target.files(open);
       Request request = cluster.request(point(), users, Optional.empty());
-      Optional<Long> id = ChainFlags.id("--manifest", manifest);
+      Optional<Long> id = ChainFlags.id("--manifest", manifest.filter(text -> !text.equals("new")));
       Optional<Manifest> saved = id.isPresent() ? Manifest.of(id.get(), files) : Optional.empty();
       if (saved.isPresent()) {
         repeat(files, request, saved.get());
       } else if (id.isPresent() && member.bump().isEmpty()) {
         throw new BackupException(
-            "the target has no intact %s; repeat the first command, and add all that it printed"
+            "the target has no intact %s; add all flags that the first restore has printed"
                 .formatted(Manifest.name(id.get())));
       } else {
         decide(files, request, id);
@@ -192,45 +204,58 @@ final class BackupRestoreCommand implements Callable<Integer> {
     planner.execute(
         request,
         plan -> {
-          Instant now = Instant.now();
-          long bump = NewCluster.bump(plan.point().revision(), member.bump(), used, now);
+          Manifest draft = draft(plan, used);
           PrintWriter to = isDryRun ? spec.commandLine().getOut() : spec.commandLine().getErr();
-          plan.lines(planner.catalog()).forEach(to::println);
-          to.println(
-              "space:    about %s for each member, and briefly up to twice that"
-                  .formatted(HumanBytes.of(SpaceCheck.storeBytes(files, plan.point()))));
+          plan.lines(planner.catalog(), SpaceCheck.storeBytes(files, plan.point()))
+              .forEach(to::println);
+          planner.warnings().forEach(line -> note("Warning: " + line));
           if (!isDryRun) {
-            Fork fork =
-                create(
-                    files,
-                    newCluster(Map.of()),
-                    new Restore(
-                        plan.point(),
-                        plan.users(),
-                        new NewTimeline(OptionalLong.of(plan.timeline()), now, _ -> bump)),
-                    made -> {
-                      if (expected.isPresent()) {
-                        checkCluster(made, expected.get());
-                      } else {
-                        save(files, plan, made);
-                      }
-                    });
-            String named =
+            checkNotForgotten(files, draft);
+            Fork fork = execute(files, draft, expected);
+            String last =
                 request.backup().isPresent()
                     ? ""
                     : " --backup " + plan.point().chain().last().name();
-            report(
-                fork,
-                expected.isPresent()
-                    ? ""
-                    : named + bumpFlag(fork) + " --manifest " + Long.toHexString(fork.cluster()));
+            String id = " --manifest " + Long.toHexString(fork.cluster());
+            report(fork, expected.isPresent() ? "" : last + bumpFlag(fork) + id);
           }
           return plan;
         });
   }
 
+  private Manifest draft(Plan plan, long used) {
+    Map<String, String> options = new HashMap<>();
+    options.put(MEMBERS, member.cluster().initialCluster());
+    options.put(TOKEN, member.cluster().token());
+    leaseTtl.ifPresent(ttl -> options.put(TTL, String.valueOf(ttl)));
+    once.ifPresent(label -> options.put(ONCE, label));
+    Instant now = Instant.now();
+    long revision = plan.point().revision();
+    long first = revision + NewCluster.bump(revision, member.bump(), used, now);
+    // The ID of the cluster depends on the restored state.
+    return Manifest.of(
+        plan,
+        new Fork(0, 0, plan.timeline(), revision, first, now, Ancestry.Cause.RESTORE),
+        options);
+  }
+
+  /** Without the printed flags, a second member would silently begin a cluster of its own. */
+  private void checkNotForgotten(BackupFiles files, Manifest draft) throws IOException {
+    if (isWhole || manifest.isPresent() || member.bump().isPresent()) {
+      return;
+    }
+    for (Manifest earlier : Manifest.all(files.target(), false)) {
+      if (earlier.isLike(draft) && !earlier.hasRestored(member.cluster().name())) {
+        throw new BackupException(
+            ("another member was restored to this point at %s; add --manifest %s to join it,"
+                    + " or --manifest new")
+                .formatted(earlier.fork().time(), Long.toHexString(earlier.fork().cluster())));
+      }
+    }
+  }
+
   private void checkOnce(BackupFiles files, Request request, String label) throws IOException {
-    List<Manifest> all = Manifest.all(files.target());
+    List<Manifest> all = Manifest.all(files.target(), true);
     for (Manifest earlier : all) {
       if (label.equals(earlier.options().get(ONCE)) && earlier.hasPointOf(request)) {
         throw new BackupException(
@@ -243,22 +268,6 @@ final class BackupRestoreCommand implements Callable<Integer> {
     }
   }
 
-  private void save(BackupFiles files, Plan plan, Fork fork) throws IOException {
-    Map<String, String> options = new HashMap<>();
-    options.put(MEMBERS, member.cluster().initialCluster());
-    options.put(TOKEN, member.cluster().token());
-    leaseTtl.ifPresent(ttl -> options.put(TTL, String.valueOf(ttl)));
-    once.ifPresent(label -> options.put(ONCE, label));
-    try {
-      Manifest.of(plan, fork, options).write(files.target());
-    } catch (BackupException e) {
-      if (once.isPresent()) {
-        throw e;
-      }
-      note("Warning: the manifest is not saved: " + e.getMessage());
-    }
-  }
-
   /** Restores another member of the cluster of {@code saved}. */
   private void repeat(BackupFiles files, Request request, Manifest saved) throws IOException {
     Fork fork = saved.fork();
@@ -267,38 +276,55 @@ final class BackupRestoreCommand implements Callable<Integer> {
       throw new BackupException(
           "the cluster was restored with other flags; omit those for the point, users and bump");
     }
-    leaseTtl = leaseTtl.or(() -> Optional.ofNullable(saved.options().get(TTL)).map(Long::valueOf));
-    NewTimeline timeline = new NewTimeline(OptionalLong.of(fork.parent()), fork.time(), _ -> bump);
-    Restore restore = new Restore(saved.point(), saved.users(), timeline);
-    report(
-        create(
-            files,
-            newCluster(saved.options()),
-            restore,
-            made -> checkCluster(made, fork.cluster())),
-        "");
+    report(execute(files, saved, Optional.of(fork.cluster())), "");
   }
 
-  private static void checkCluster(Fork made, long expected) throws BackupException {
-    if (made.cluster() != expected) {
-      throw new BackupException(
-          "the flags or the files differ from those from which cluster %s was restored"
-              .formatted(Long.toHexString(expected)));
-    }
-  }
-
-  private record Restore(RestorePoint point, BackupPart users, NewTimeline timeline) {}
-
-  private Fork create(
-      BackupFiles files, NewCluster into, Restore restore, NewCluster.Acceptance acceptance)
+  /** Writes the members of {@code plan}, which must form the cluster {@code expected} if given. */
+  private Fork execute(BackupFiles files, Manifest plan, Optional<Long> expected)
       throws IOException {
-    SpaceCheck.checkRestore(files, restore.point(), member.dataDir(), into.members().size());
+    NewCluster into = newCluster(plan.options());
+    List<String> names = into.members().values().stream().map(ClusterFlags::name).toList();
+    boolean isRepeated =
+        plan.hasRestored(names.getFirst()) || !into.flags().initialCluster().contains(",");
+    if (expected.isPresent()
+        && isRepeated
+        && files.list().stream().anyMatch(part -> part.cluster() == expected.get())) {
+      throw new BackupException(
+          "this member was restored before, and its cluster has run since; replace the member, or"
+              + " restore a new cluster without --manifest and --bump-revision");
+    }
+    SpaceCheck.checkRestore(files, plan.point(), member.dataDir(), names.size());
+    Optional<Long> ttl =
+        leaseTtl.or(() -> Optional.ofNullable(plan.options().get(TTL)).map(Long::valueOf));
+    Fork fork = plan.fork();
     return into.create(
         new BackupSource(
-                files, restore.point(), restore.users(), member.skipsHashCheck(), rows.isSkipped())
-            .withUnknownTtl(leaseTtl.stream().mapToLong(ttl -> ttl).findAny()),
-        restore.timeline(),
-        acceptance);
+                files, plan.point(), plan.users(), member.skipsHashCheck(), rows.isSkipped())
+            .withUnknownTtl(ttl.stream().mapToLong(seconds -> seconds).findAny()),
+        new NewTimeline(
+            OptionalLong.of(fork.parent()),
+            fork.time(),
+            _ -> fork.firstRevision() - fork.revision()),
+        made -> {
+          if (expected.orElse(made.cluster()) != made.cluster()) {
+            throw new BackupException(
+                ("the flags or the files differ from those of cluster %s; use the members,"
+                        + " token and point of its first restore, or replace the member")
+                    .formatted(Long.toHexString(expected.orElseThrow())));
+          }
+          save(plan.after(made, names), files.target());
+        });
+  }
+
+  private void save(Manifest done, BackupTarget open) throws IOException {
+    try {
+      done.write(open);
+    } catch (BackupException e) {
+      if (once.isPresent() && manifest.isEmpty()) {
+        throw e;
+      }
+      note("Warning: the manifest is not saved: " + e.getMessage());
+    }
   }
 
   /** The members that the flags name, or else the {@code saved} ones. */
@@ -325,8 +351,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   /** Ends a restore; the flags {@code same} give other members the same state. */
   private void report(Fork fork, String same) {
-    if (!same.isEmpty() && !isWhole) {
-      note("repeat this command for the other members, and add" + same);
+    if (!same.isEmpty()) {
+      String how =
+          isWhole
+              ? "to restore one member again, give its --name"
+              : "repeat this command for the other members";
+      note(how + ", and add" + same);
     }
     spec.commandLine().getOut().println("restored revision " + fork.revision());
   }

@@ -77,6 +77,10 @@ final class BackupVerifyCommand implements Callable<Integer> {
       if (bad > 0) {
         throw new BackupException(bad + " of " + lasts.size() + " backups cannot be restored");
       }
+      List<String> faults = planner.catalog().faults();
+      if (!faults.isEmpty()) {
+        throw new BackupException(String.join("; ", faults));
+      }
     }
   }
 

@@ -12,7 +12,7 @@ final class ChainFlags {
   @Option(
       names = "--cluster-id",
       paramLabel = "ID",
-      description = "use only the backups of this cluster, as shown by list")
+      description = "use only the backups of this cluster or timeline, as shown by list")
   private Optional<String> clusterId = Optional.empty();
 
   @Option(

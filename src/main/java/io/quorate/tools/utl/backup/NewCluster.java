@@ -71,6 +71,9 @@ record NewCluster(ClusterFlags flags, Path dataDir, boolean isWhole, PrintWriter
     } catch (BadValueException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);
     }
+    if (urls.isEmpty()) {
+      throw new BackupException("--initial-cluster names no member");
+    }
     Map<Path, ClusterFlags> members = new LinkedHashMap<>();
     for (String name : isWhole ? urls.keySet() : Set.of(flags.name())) {
       if (isWhole && (name.contains("/") || name.matches("\\.{0,2}"))) {
@@ -79,8 +82,7 @@ record NewCluster(ClusterFlags flags, Path dataDir, boolean isWhole, PrintWriter
       }
       String advertised =
           flags.advertised().isEmpty()
-              ? EtcdUrl.join(
-                  urls.getOrDefault(name, urls.values().stream().findAny().orElse(List.of())))
+              ? EtcdUrl.join(urls.getOrDefault(name, urls.values().iterator().next()))
               : flags.advertised();
       members.put(
           isWhole ? dataDir.resolve(name) : dataDir,
@@ -91,38 +93,18 @@ record NewCluster(ClusterFlags flags, Path dataDir, boolean isWhole, PrintWriter
 
   /** Writes the directories, and returns their fork. After a failure, none of them has a member. */
   Fork create(StoreSource source, NewTimeline timeline, Acceptance acceptance) throws IOException {
-    long[] revisions = new long[2];
-    NewTimeline observed =
-        new NewTimeline(
-            timeline.parent(),
-            timeline.time(),
-            revision -> {
-              revisions[0] = revision;
-              revisions[1] = timeline.bump().applyAsLong(revision);
-              return revisions[1];
-            });
     List<Path> written = new ArrayList<>();
     try {
-      long id = 0;
+      List<Fork> forks = new ArrayList<>();
       for (var member : members().entrySet()) {
         var request =
-            new SnapshotRestore.Request(source, member.getKey(), member.getValue(), observed);
-        id = NewMember.restore(request, "restoring", err);
+            new SnapshotRestore.Request(source, member.getKey(), member.getValue(), timeline);
+        forks.add(NewMember.restore(request, "restoring", err));
         written.add(member.getKey().resolve(DataDirLayout.MEMBER));
       }
-      long parent = timeline.parent().orElse(Ancestry.UNKNOWN);
-      Fork fork =
-          new Fork(
-              id,
-              id,
-              parent,
-              revisions[0],
-              revisions[0] + revisions[1],
-              timeline.time(),
-              Ancestry.Cause.RESTORE);
-      acceptance.accept(fork);
+      acceptance.accept(forks.getFirst());
       written.clear();
-      return fork;
+      return forks.getFirst();
     } finally {
       for (Path member : written) {
         FileTrees.delete(member);

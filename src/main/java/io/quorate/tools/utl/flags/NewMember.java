@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.flags;
 
+import io.quorate.base.Ancestry.Fork;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.datadir.DataDirLayout;
 import io.quorate.node.datadir.DefaultDataDir;
@@ -55,7 +56,10 @@ public final class NewMember {
       names = "--initial-advertise-peer-urls",
       paramLabel = "URLS",
       defaultValue = "http://localhost:2380",
-      description = "URLs of this member; default ${DEFAULT-VALUE}")
+      description = {
+        "URLs of this member; default ${DEFAULT-VALUE}, but backup restore",
+        "takes them from --initial-cluster"
+      })
   private String advertised = "";
 
   @Option(
@@ -167,19 +171,20 @@ public final class NewMember {
     }
   }
 
-  /** Executes {@code request}, and returns the ID of the new cluster. */
-  public static long restore(SnapshotRestore.Request request, String what, PrintWriter err) {
+  /** Executes {@code request}, and returns the beginning of the new cluster. */
+  public static Fork restore(SnapshotRestore.Request request, String what, PrintWriter err) {
     refuseIfBehindItsLog(request.source().path().toAbsolutePath().normalize());
     ProgressBar bar = ProgressBar.of(err, what);
     try {
-      MemberIdentity identity = SnapshotRestore.restore(request, bar::show);
+      SnapshotRestore.Restored restored = SnapshotRestore.restore(request, bar::show);
+      MemberIdentity identity = restored.identity();
       bar.end();
       err.printf(
           "restored member %s of cluster %s in %s%n",
           MemberIdentity.hex(identity.memberId()),
           MemberIdentity.hex(identity.clusterId()),
           request.dataDir());
-      return identity.clusterId();
+      return restored.fork();
     } catch (DataDirException e) {
       throw new CommandException(Exit.ERROR, String.valueOf(e.getMessage()), e);
     } finally {
