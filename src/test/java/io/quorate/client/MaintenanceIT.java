@@ -73,6 +73,20 @@ class MaintenanceIT {
     assertThat(bytes % PAD_BYTES).isEqualTo(DIGEST_BYTES);
   }
 
+  /** Neither etcd nor a member of 0.7.0 keeps the TTLs of ended leases. */
+  @Test
+  void anyServerTellsTheTtlOfALiveLease() {
+    try (ServerProcess server = ServerProcess.start(Servers.underTest(), folder, List.of());
+        Client client = only(server, WITHIN)) {
+      long lease = client.leases().grant(Duration.ofDays(1)).toCompletableFuture().join();
+      client.put(Put.of("held", "").withLease(lease)).toCompletableFuture().join();
+      KeyValue held = client.get("held").toCompletableFuture().join().orElseThrow();
+
+      assertThat(client.maintenance().grantedTtls(List.of(held, held)).toCompletableFuture().join())
+          .containsExactly(86_400L, 86_400L);
+    }
+  }
+
   @Test
   void appliedIndexIsNeverAheadOfTheRaftIndex() {
     try (ServerProcess server = ServerProcess.start(Servers.underTest(), folder, List.of());
