@@ -130,6 +130,18 @@ public record Ancestry(List<Fork> forks) {
     return of(cluster).forks.isEmpty() ? cluster : forks.getLast().timeline();
   }
 
+  /**
+   * Whether the cluster may have had lost writes at {@code unixSeconds}, for which this store finds
+   * {@code revision}: the time is between its last surviving write and a fork that nobody chose.
+   */
+  public boolean mayLack(long unixSeconds, long revision) {
+    return forks.stream()
+        .anyMatch(fork ->
+            fork.cause() != Cause.RESTORE
+                && unixSeconds < fork.time().getEpochSecond()
+                && revision >= fork.inherited());
+  }
+
   /** The ancestry after {@code fork}. */
   public Ancestry with(Fork fork) {
     Stream<Fork> kept = forks.stream().skip(Math.max(0, forks.size() + 1 - FORKS_MAX));

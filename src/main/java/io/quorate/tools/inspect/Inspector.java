@@ -329,7 +329,7 @@ public final class Inspector {
       throw new BadPointException(
           "the revision of time %s is unknown, because of a wrong clock or a gap;"
                   .formatted(TimeText.of(unixSeconds))
-              + " give a revision instead");
+              + " give a revision instead, or use \"quorate ctl revert --backup\"");
     }
     long oldest =
         found.hasReach() ? found.getReach().getFirstRevision() : found.getCompactRevision();

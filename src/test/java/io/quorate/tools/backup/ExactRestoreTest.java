@@ -319,6 +319,8 @@ class ExactRestoreTest {
     String members = "--initial-cluster=a=http://a:2380,b=http://b:2380";
     put("a");
     backUp();
+    // This attempt is abandoned.
+    restored(members, "--name=a");
     String first = restored(members, "--name=a");
     String id = first.replaceFirst("(?s).* --manifest (\\w+).*", "$1");
     String printed = first.replaceFirst("(?s).*, and add ([^\n]*).*", "$1");

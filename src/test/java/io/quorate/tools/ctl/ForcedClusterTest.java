@@ -101,6 +101,21 @@ class ForcedClusterTest {
   }
 
   @Test
+  void doesNotGuessTheRevisionOfATimeWhoseWritesMayBeLost() throws Exception {
+    try (TestMember member = start()) {
+      ok(member, "put a 1");
+    }
+    long now = Instant.now().getEpochSecond();
+    await().until(() -> Instant.now().getEpochSecond() > now);
+    UtlRun.ok("force-new-cluster", dir.toString());
+    try (TestMember member = start()) {
+      assertThat(
+              CtlRun.of(endpoint(member), "get", "a", "--time=" + Instant.ofEpochSecond(now)).err())
+          .contains("is unknown", "revert --backup");
+    }
+  }
+
+  @Test
   void revertsWritesFromBeforeTwoForks() throws Exception {
     Instant second;
     try (TestMember member = start()) {

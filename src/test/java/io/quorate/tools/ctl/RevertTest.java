@@ -282,7 +282,7 @@ class RevertTest {
     assertThat(refusal(command)).hasLineCount(1).contains("is compacted", "--backup");
     assertThat(refusal(command + flags)).contains("is only for --backup");
     assertThat(refusal("revert f --time=2020-01-01T00:00Z --backup=" + backups + flags))
-        .contains("no backup covers", "--backup-name=");
+        .contains("no backup covers", " --rev=", "--backup-name=");
     assertThat(refusal(command + " --backup=" + backups + "/none"))
         .endsWith("none does not exist\n");
     ok(ok(command + " --backup=" + backups + flags).proposed());

@@ -4,6 +4,7 @@ import static io.quorate.node.commands.ProtoBytes.bytes;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.quorate.base.Ancestry;
 import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
@@ -20,6 +21,7 @@ import io.quorate.core.mvcc.SizedPair;
 import io.quorate.core.mvcc.SpaceUsage;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.statemachine.AccessCheck;
+import io.quorate.core.statemachine.AncestryTable;
 import io.quorate.core.undo.DeletionPage;
 import io.quorate.core.undo.PastListing;
 import io.quorate.core.undo.PastRange;
@@ -279,8 +281,14 @@ public final class InspectService implements Inspect {
           long now = node.cluster().capabilities().unixSeconds();
           List<TimeMark> marks = new RevisionTimes(view).marksAround(request.getUnixSeconds());
           InspectResponses responses = responses(view, Stream.empty());
+          Ancestry ancestry = AncestryTable.read(view);
           Function<UndoView, RevisionAtResponse> search =
-              undo -> responses.revisionAt(request, now, marks, undo);
+              undo -> {
+                RevisionAtResponse found = responses.revisionAt(request, now, marks, undo);
+                return ancestry.mayLack(request.getUnixSeconds(), found.getRevision())
+                    ? found.toBuilder().clearRevision().setInDoubt(true).build()
+                    : found;
+              };
           return request.getWithUndo()
               ? withUndo(view, search)
               : now(search.apply(new UndoView(List.of(), view.compacted(), List.of())));

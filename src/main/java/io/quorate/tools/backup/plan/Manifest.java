@@ -91,6 +91,12 @@ public record Manifest(
         .equals(other.flags().stream().filter(isPoint).toList());
   }
 
+  /** What was restored when, in words that follow "was". */
+  public String summary() {
+    return "restored at %s to revision %d, with the users of %s"
+        .formatted(fork.time(), fork.revision(), users.time());
+  }
+
   /** The state that this restores. */
   public RestorePoint point() {
     Chain chain = new Chain(files.getFirst(), files.subList(1, files.size()), Optional.empty());

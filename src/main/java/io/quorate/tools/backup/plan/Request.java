@@ -52,7 +52,9 @@ public record Request(
 
   /** This request for the state of one backup. */
   public Request at(BackupPart part) {
-    return at(new Latest(), part);
+    // Without a point, a revert looks for the latest deletion in that backup.
+    boolean isExact = connected.isPresent() && !(point instanceof Latest);
+    return at(isExact ? new Revision(part.revision()) : new Latest(), part);
   }
 
   Request withUsers(String choice) {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,8 @@ final class BackupRestoreCommand implements Callable<Integer> {
       paramLabel = "WHICH",
       description = {
         "whose users and roles to restore, if they have changed: those of the",
-        "backup that is earlier or later than the point, or of the latest one"
+        "backup that is earlier or later than the point, of the latest one,",
+        "or of a backup that a refusal names"
       })
   private Optional<String> users = Optional.empty();
 
@@ -205,12 +207,12 @@ final class BackupRestoreCommand implements Callable<Integer> {
         request,
         plan -> {
           Manifest draft = draft(plan, used);
+          checkNotForgotten(files, draft);
           PrintWriter to = isDryRun ? spec.commandLine().getOut() : spec.commandLine().getErr();
           plan.lines(planner.catalog(), SpaceCheck.storeBytes(files, plan.point()))
               .forEach(to::println);
           planner.warnings().forEach(line -> note("Warning: " + line));
           if (!isDryRun) {
-            checkNotForgotten(files, draft);
             Fork fork = execute(files, draft, expected);
             String last =
                 request.backup().isPresent()
@@ -241,16 +243,18 @@ final class BackupRestoreCommand implements Callable<Integer> {
 
   /** Without the printed flags, a second member would silently begin a cluster of its own. */
   private void checkNotForgotten(BackupFiles files, Manifest draft) throws IOException {
-    if (isWhole || manifest.isPresent() || member.bump().isPresent()) {
+    if (isDryRun || isWhole || manifest.isPresent() || member.bump().isPresent()) {
       return;
     }
-    for (Manifest earlier : Manifest.all(files.target(), false)) {
-      if (earlier.isLike(draft) && !earlier.hasRestored(member.cluster().name())) {
-        throw new BackupException(
-            ("another member was restored to this point at %s; add --manifest %s to join it,"
-                    + " or --manifest new")
-                .formatted(earlier.fork().time(), Long.toHexString(earlier.fork().cluster())));
-      }
+    Optional<Manifest> last =
+        Manifest.all(files.target(), false).stream()
+            .filter(earlier -> earlier.isLike(draft))
+            .max(Comparator.comparing(earlier -> earlier.fork().time()))
+            .filter(earlier -> !earlier.hasRestored(member.cluster().name()));
+    if (last.isPresent()) {
+      throw new BackupException(
+          "another member was %s; add --manifest %s to join it, or --manifest new"
+              .formatted(last.get().summary(), Long.toHexString(last.get().fork().cluster())));
     }
   }
 
@@ -276,6 +280,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       throw new BackupException(
           "the cluster was restored with other flags; omit those for the point, users and bump");
     }
+    note("the first member was " + saved.summary());
     report(execute(files, saved, Optional.of(fork.cluster())), "");
   }
 
