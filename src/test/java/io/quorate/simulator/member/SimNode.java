@@ -163,7 +163,7 @@ public final class SimNode extends SimMachine {
   }
 
   public void start(Forcing forcing) {
-    if (forcing == Forcing.FLAG) {
+    if (forcing != Forcing.NONE) {
       disk.exportLog();
     }
     // The IDs of proposals, which the model takes to be unique, begin with the time of the start.
