@@ -57,9 +57,8 @@ public final class BackupFiles {
     return Listing.of(target.names());
   }
 
-  /** Lists the target, and reads the ancestry of each timeline from its first intact copy. */
-  public Catalog catalog(List<Fork> known) throws IOException {
-    Listing listing = listing();
+  /** Reads the ancestry of each timeline of {@code listing} from its first intact copy. */
+  public Catalog catalog(Listing listing, List<Fork> known) throws IOException {
     Set<Long> read = new HashSet<>();
     List<Fork> forks = new ArrayList<>(known);
     for (BackupPart base :

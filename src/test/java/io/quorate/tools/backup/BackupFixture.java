@@ -86,7 +86,10 @@ abstract class BackupFixture {
             Optional.empty(),
             Optional.of(Request.ANY),
             Optional.empty());
-    return new Planner(files().catalog(List.of()), new PartContents(files(), temp), Instant.now())
+    return new Planner(
+            files().catalog(files().listing(), List.of()),
+            new PartContents(files(), temp),
+            Instant.now())
         .plan(request)
         .point();
   }

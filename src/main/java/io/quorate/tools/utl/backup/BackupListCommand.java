@@ -7,6 +7,7 @@ import io.quorate.tools.backup.BackupTarget;
 import io.quorate.tools.backup.Catalog;
 import io.quorate.tools.backup.Catalog.Timeline;
 import io.quorate.tools.backup.Chain;
+import io.quorate.tools.backup.Listing;
 import io.quorate.tools.backup.PartContents;
 import io.quorate.tools.backup.RetentionFile;
 import io.quorate.tools.backup.plan.Planner;
@@ -48,15 +49,16 @@ final class BackupListCommand implements Callable<Integer> {
     PrintWriter out = spec.commandLine().getOut();
     try (BackupTarget open = target.open()) {
       BackupFiles files = target.files(open);
+      Listing listing = files.listing();
+      PartContents contents = new PartContents(files, target.workDir());
       Planner planner;
       List<Chain> chains;
       try {
-        planner = target.planner(files, List.of());
+        planner = new Planner(files.catalog(listing, List.of()), contents, Instant.now());
         chains = planner.restorable();
       } catch (BackupException e) {
         // Scripts may have neither the key, nor a permission but to list.
-        Catalog names = new Catalog(files.listing(), List.of());
-        planner = new Planner(names, new PartContents(files, target.workDir()), Instant.now());
+        planner = new Planner(new Catalog(listing, List.of()), contents, Instant.now());
         chains = planner.chains().toList();
         note("Warning: only the names are checked: " + e.getMessage());
       }

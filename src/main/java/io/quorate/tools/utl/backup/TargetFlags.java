@@ -130,7 +130,8 @@ final class TargetFlags {
 
   /** A planner for {@code files}, which also knows the forks {@code known}. */
   Planner planner(BackupFiles files, List<Fork> known) throws IOException {
-    return new Planner(files.catalog(known), new PartContents(files, workDir), Instant.now());
+    return new Planner(
+        files.catalog(files.listing(), known), new PartContents(files, workDir), Instant.now());
   }
 
   /** The target, if it is a file. */
