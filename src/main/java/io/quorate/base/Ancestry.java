@@ -98,9 +98,14 @@ public record Ancestry(List<Fork> forks) {
       return Math.max(1, revision - uncommitted);
     }
 
+    /** How many revisions it has skipped. */
+    public long bump() {
+      return firstRevision - revision;
+    }
+
     /** Whether it has skipped revisions, and so compacted all earlier ones. */
     public boolean skips() {
-      return firstRevision > revision;
+      return bump() > 0;
     }
   }
 

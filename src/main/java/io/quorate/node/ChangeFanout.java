@@ -98,7 +98,7 @@ record ChangeFanout(
       watches.restored(fork.firstRevision(), fork.firstRevision());
       if (fork.firstRevision() != Ancestry.firstRevisionAt(fork.time())) {
         LOG.atWarn()
-            .addKeyValue("skipped-revisions", fork.firstRevision() - fork.revision())
+            .addKeyValue("skipped-revisions", fork.bump())
             .log("the revision is ahead of the clock; skipped a fixed number of revisions");
       }
     }

@@ -2,9 +2,11 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.Heap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -245,6 +247,13 @@ public final class StoreView {
         table,
         from,
         (key, value) -> key.startsWith(prefix) && (value == null || visitor.test(key, value)));
+  }
+
+  /** The value of the first row that {@link #forEachTableRow} would pass. */
+  public Optional<Bytes> firstTableRow(SystemTable table, Bytes prefix, Bytes from) {
+    List<Bytes> rows = new ArrayList<>(1);
+    forEachTableRow(table, prefix, from, (_, value) -> !rows.add(value));
+    return rows.stream().findFirst();
   }
 
   MemtableView memtables() {

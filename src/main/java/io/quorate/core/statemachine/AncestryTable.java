@@ -9,8 +9,6 @@ import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.RevisionTimes;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
-import java.util.ArrayList;
-import java.util.List;
 
 /** The {@link Ancestry} in the store. Every timeline begins with {@link #fork}. */
 public final class AncestryTable {
@@ -23,9 +21,9 @@ public final class AncestryTable {
 
   /** The ancestry in {@code view}. */
   public static Ancestry read(StoreView view) {
-    List<Bytes> rows = new ArrayList<>(1);
-    view.forEachTableRow(SystemTable.META, KEY, KEY, (_, value) -> !rows.add(value));
-    return rows.isEmpty() ? Ancestry.NONE : Ancestry.decode(rows.getFirst());
+    return view.firstTableRow(SystemTable.META, KEY, KEY)
+        .map(Ancestry::decode)
+        .orElse(Ancestry.NONE);
   }
 
   /** The ancestry of a checkpoint. */

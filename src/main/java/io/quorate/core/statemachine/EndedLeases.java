@@ -6,8 +6,6 @@ import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -57,8 +55,8 @@ public final class EndedLeases {
   /** The TTL in seconds with which lease {@code id} existed at {@code revision}, if it is known. */
   public static long ttlAt(StoreView view, long id, long revision) {
     Bytes ofId = LEASE.concat(Bytes.ofLong(id));
-    return first(view, SystemTable.ENDED_LEASE, ofId, ofId.concat(Bytes.ofLong(revision)))
-        .or(() -> first(view, SystemTable.LEASE, Bytes.ofLong(id), Bytes.ofLong(id)))
+    return view.firstTableRow(SystemTable.ENDED_LEASE, ofId, ofId.concat(Bytes.ofLong(revision)))
+        .or(() -> view.firstTableRow(SystemTable.LEASE, Bytes.ofLong(id), Bytes.ofLong(id)))
         .map(row -> ReplicatedLease.decode(id, row))
         .filter(lease -> lease.grantedAfter() < revision && revision <= view.revision())
         .map(ReplicatedLease::ttl)
@@ -112,13 +110,6 @@ public final class EndedLeases {
   }
 
   private Optional<Bytes> get(Bytes key) {
-    return first(store.view(), SystemTable.ENDED_LEASE, key, key);
-  }
-
-  private static Optional<Bytes> first(
-      StoreView view, SystemTable table, Bytes prefix, Bytes from) {
-    List<Bytes> rows = new ArrayList<>(1);
-    view.forEachTableRow(table, prefix, from, (_, value) -> !rows.add(value));
-    return rows.stream().findFirst();
+    return store.view().firstTableRow(SystemTable.ENDED_LEASE, key, key);
   }
 }

@@ -26,17 +26,6 @@ public class BackupException extends IOException {
     }
   }
 
-  /** The backups lack the time to live of a lease that has keys at the restored point. */
-  static final class UnknownTtl extends BackupException {
-    private static final long serialVersionUID = 1;
-
-    UnknownTtl(int leases) {
-      super(
-          "the backups lack the TTL of %d of the restored leases; pass --lease-ttl SECONDS"
-              .formatted(leases));
-    }
-  }
-
   /** A file is not what was written, or not with this key. */
   public static final class Damaged extends BackupException {
     private static final long serialVersionUID = 1;

@@ -80,7 +80,7 @@ final class ChainReplay {
     }
     List<Long> unknown = history.leasesWithoutTtl();
     if (!unknown.isEmpty()) {
-      long ttl = unknownTtl.orElseThrow(() -> new BackupException.UnknownTtl(unknown.size()));
+      long ttl = unknownTtl.orElseThrow(() -> lackOfTtls(unknown.size()));
       unknown.forEach(id -> history.setLease(id, ttl));
       chosenTtl = Bytes.ofLong(ttl);
     }
@@ -176,5 +176,11 @@ final class ChainReplay {
     if (!pairs.isEmpty()) {
       history.write(pairs);
     }
+  }
+
+  private static BackupException lackOfTtls(int leases) {
+    return new BackupException(
+        "the backups lack the TTL of %d of the restored leases; pass --lease-ttl SECONDS"
+            .formatted(leases));
   }
 }
