@@ -18,6 +18,7 @@ import io.quorate.tools.utl.UtlRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -341,7 +344,7 @@ class ExactRestoreTest {
     assertThat(dir().resolve("member")).doesNotExist();
 
     // A copy of the target from before the restore has no manifest.
-    Files.delete(target.resolve(Manifest.name(Long.parseUnsignedLong(id, 16))));
+    Files.delete(manifestOf(first));
     assertThat(restored((members + " --name=b --users=earlier " + printed).split(" ")))
         .contains(" of cluster " + id);
   }
@@ -355,6 +358,40 @@ class ExactRestoreTest {
     backUp();
 
     assertThat(refused(again)).contains("this member was restored before");
+  }
+
+  @Test
+  void aSoleMemberWithTwoUrlsIsNotRestoredTwiceFromACopyOfTheTarget() throws Exception {
+    backUp();
+    String members = "--initial-cluster=default=http://127.0.0.1:1,default=http://127.0.0.1:2";
+    String first = restored(members);
+    Files.delete(manifestOf(first));
+    replaceMember();
+    backUp();
+
+    String printed = first.replaceFirst("(?s).*, and add ([^\n]*).*", "$1");
+    assertThat(refused((members + " " + printed).split(" "))).contains("was restored before");
+  }
+
+  private Path manifestOf(String restoreOutput) {
+    String id = restoreOutput.replaceFirst("(?s).* --manifest (\\w+).*", "$1");
+    return target.resolve(Manifest.name(Long.parseUnsignedLong(id, 16)));
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "sets the owner and the mode of files")
+  void aLabelledRequestFailsIfItCannotBeRecorded() throws Exception {
+    backUp();
+    // The owner cannot write, and root does not add to another user's backups in such a folder.
+    Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("r-x----w-"));
+    if (Files.getAttribute(target, "unix:uid").equals(0)) {
+      Files.setAttribute(target.resolve(lastPart().name()), "unix:uid", 12345);
+    }
+    assertThat(restored()).contains("Warning: the manifest is not saved");
+
+    UtlRun run = UtlRun.of(restore(target, "--once=a", "--manifest=new"));
+    assertThat(run.text().lines().toList().getLast()).startsWith("Error: ");
+    assertThat(dir().resolve("member")).doesNotExist();
   }
 
   @Test

@@ -275,8 +275,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
   /** Restores another member of the cluster of {@code saved}. */
   private void repeat(BackupFiles files, Request request, Manifest saved) throws IOException {
     Fork fork = saved.fork();
-    long bump = fork.firstRevision() - fork.revision();
-    if (!saved.answers(request) || member.bump().orElse(bump) != bump) {
+    if (!saved.answers(request) || member.bump().orElse(fork.bump()) != fork.bump()) {
       throw new BackupException(
           "the cluster was restored with other flags; omit those for the point, users and bump");
     }
@@ -289,8 +288,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
       throws IOException {
     NewCluster into = newCluster(plan.options());
     List<String> names = into.members().values().stream().map(ClusterFlags::name).toList();
-    boolean isRepeated =
-        plan.hasRestored(names.getFirst()) || !into.flags().initialCluster().contains(",");
+    boolean isRepeated = plan.hasRestored(names.getFirst()) || into.hasOneMember();
     if (expected.isPresent()
         && isRepeated
         && files.list().stream().anyMatch(part -> part.cluster() == expected.get())) {
@@ -306,10 +304,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
         new BackupSource(
                 files, plan.point(), plan.users(), member.skipsHashCheck(), rows.isSkipped())
             .withUnknownTtl(ttl.stream().mapToLong(seconds -> seconds).findAny()),
-        new NewTimeline(
-            OptionalLong.of(fork.parent()),
-            fork.time(),
-            _ -> fork.firstRevision() - fork.revision()),
+        new NewTimeline(OptionalLong.of(fork.parent()), fork.time(), _ -> fork.bump()),
         made -> {
           if (expected.orElse(made.cluster()) != made.cluster()) {
             throw new BackupException(
@@ -317,15 +312,15 @@ final class BackupRestoreCommand implements Callable<Integer> {
                         + " token and point of its first restore, or replace the member")
                     .formatted(Long.toHexString(expected.orElseThrow())));
           }
-          save(plan.after(made, names), files.target());
+          save(plan.after(made, names), files.target(), once.isPresent() && expected.isEmpty());
         });
   }
 
-  private void save(Manifest done, BackupTarget open) throws IOException {
+  private void save(Manifest done, BackupTarget open, boolean isNeeded) throws IOException {
     try {
       done.write(open);
     } catch (BackupException e) {
-      if (once.isPresent() && manifest.isEmpty()) {
+      if (isNeeded) {
         throw e;
       }
       note("Warning: the manifest is not saved: " + e.getMessage());
@@ -349,9 +344,7 @@ final class BackupRestoreCommand implements Callable<Integer> {
   }
 
   private String bumpFlag(Fork fork) {
-    return member.bump().isPresent()
-        ? ""
-        : " --bump-revision " + (fork.firstRevision() - fork.revision());
+    return member.bump().isPresent() ? "" : " --bump-revision " + fork.bump();
   }
 
   /** Ends a restore; the flags {@code same} give other members the same state. */

@@ -63,14 +63,21 @@ record NewCluster(ClusterFlags flags, Path dataDir, boolean isWhole, PrintWriter
     return first - revision;
   }
 
-  /** The members to write, by their directories. */
-  Map<Path, ClusterFlags> members() throws BackupException {
-    Map<String, List<EtcdUrl>> urls;
+  boolean hasOneMember() throws BackupException {
+    return urls().size() == 1;
+  }
+
+  private Map<String, List<EtcdUrl>> urls() throws BackupException {
     try {
-      urls = EtcdUrl.parseCluster(flags.initialCluster());
+      return EtcdUrl.parseCluster(flags.initialCluster());
     } catch (BadValueException e) {
       throw new BackupException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** The members to write, by their directories. */
+  Map<Path, ClusterFlags> members() throws BackupException {
+    Map<String, List<EtcdUrl>> urls = urls();
     if (urls.isEmpty()) {
       throw new BackupException("--initial-cluster names no member");
     }
