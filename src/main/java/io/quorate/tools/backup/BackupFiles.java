@@ -178,7 +178,7 @@ public final class BackupFiles {
       throw new BackupException(part.name() + " is not encrypted, but a key was given");
     }
     if (format.startsWith(ENCRYPTED) && key.isEmpty()) {
-      throw new BackupException(part.name() + " is encrypted, but no key was given");
+      throw new BackupException(part.name() + " is encrypted; pass --encryption-key-file");
     }
   }
 

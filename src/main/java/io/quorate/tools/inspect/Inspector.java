@@ -327,7 +327,7 @@ public final class Inspector {
     }
     if (found.getInDoubt()) {
       throw new BadPointException(
-          "the revision of time %s is unknown, because of a wrong clock or a gap;"
+          "the revision of time %s is unknown, because of a wrong clock or lost history;"
                   .formatted(TimeText.of(unixSeconds))
               + " give a revision instead, or use \"quorate ctl revert --backup\"");
     }

@@ -26,6 +26,8 @@ import io.quorate.proto.etcd.LeaseRevokeResponse;
 import io.quorate.proto.etcd.LeaseTimeToLiveRequest;
 import io.quorate.proto.etcd.LeaseTimeToLiveResponse;
 import io.quorate.proto.etcd.Member;
+import io.quorate.proto.etcd.MemberAddRequest;
+import io.quorate.proto.etcd.MemberAddResponse;
 import io.quorate.proto.etcd.MemberListRequest;
 import io.quorate.proto.etcd.MemberListResponse;
 import io.quorate.proto.etcd.PutRequest;
@@ -215,6 +217,9 @@ public final class FakeGrpcMember implements AutoCloseable {
             .addMethod(
                 MethodDescriptors.unary(RpcMethods.MEMBER_LIST, MemberListRequest.parser()),
                 unary(request -> members()))
+            .addMethod(
+                MethodDescriptors.unary(RpcMethods.MEMBER_ADD, MemberAddRequest.parser()),
+                unary(request -> MemberAddResponse.getDefaultInstance()))
             .build(),
         ServerServiceDefinition.builder("etcdserverpb.KV")
             .addMethod(

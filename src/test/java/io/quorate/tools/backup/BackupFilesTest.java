@@ -145,7 +145,7 @@ class BackupFilesTest {
     plain.write(OTHER, HEAD, out -> out.write(content));
     assertThat(Files.readString(folder.resolve(PART.name()), StandardCharsets.ISO_8859_1))
         .doesNotContain("secret");
-    assertThatThrownBy(() -> read(plain, PART)).hasMessageContaining("but no key was given");
+    assertThatThrownBy(() -> read(plain, PART)).hasMessageContaining("pass --encryption-key-file");
     assertThatThrownBy(() -> read(encrypted, OTHER)).hasMessageContaining("but a key was given");
     BackupFiles wrong = new BackupFiles(new FolderTarget(folder), Optional.of(key(2)));
     assertThatThrownBy(() -> read(wrong, PART)).hasMessageContaining("the key is wrong");

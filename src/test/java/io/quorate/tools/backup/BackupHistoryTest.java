@@ -419,7 +419,7 @@ class BackupHistoryTest extends BackupFixture {
     backUp("--encryption-key-file=" + Files.writeString(temp.resolve("key"), "A".repeat(43)));
     assertThat(run("backup", "--target=" + backups, "--endpoints=" + endpoint, "--base-every=1ms"))
         .isEqualTo(1);
-    assertThat(text.toString()).endsWith(" is encrypted, but no key was given\n");
+    assertThat(text.toString()).endsWith(" is encrypted; pass --encryption-key-file\n");
     assertThat(names()).hasSize(1);
   }
 

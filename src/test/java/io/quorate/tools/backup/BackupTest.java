@@ -411,7 +411,7 @@ class BackupTest extends BackupFixture {
         "--time=2026-12-24T02:00:00.5Z");
     refusedRestore("no backup contains revision 99999", "--revision=99999");
     refused(
-        "--time is noon, but must have the form 2026-12-24T02:00:00Z or +01:00",
+        "--time is noon, but must be like 2026-12-24T02:00:00Z or 2026-12-24T03:00:00+01:00",
         "backup",
         "restore",
         to,

@@ -1,9 +1,12 @@
 package io.quorate.tools.ctl.command;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import io.quorate.base.EtcdError;
 import io.quorate.base.GoNumbers;
 import io.quorate.base.GoText;
 import io.quorate.base.Url;
+import io.quorate.client.wire.RpcMethod;
 import io.quorate.client.wire.RpcMethod.Idempotency;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.Member;
@@ -96,7 +99,7 @@ final class MemberCommands {
             .addAllPeerURLs(peerUrls(session))
             .setIsLearner(session.flags().isSet("learner"))
             .build();
-    MemberAddResponse response = session.connect().call(RpcMethods.MEMBER_ADD, request);
+    MemberAddResponse response = change(session, RpcMethods.MEMBER_ADD, request);
     Member added = response.getMember();
     String how = added.getIsLearner() ? " added as learner to" : " added to";
     session.print(
@@ -108,6 +111,22 @@ final class MemberCommands {
               to.line(text(added.getID(), how, response.getHeader()));
               printVariables(name, session.flags().text("peer-urls"), response, to);
             }));
+  }
+
+  /** A healthy cluster refuses a change, too, for some seconds after a member has connected. */
+  private static <Q extends MessageLite, A extends MessageLite> A change(
+      Session session, RpcMethod<Q, A> method, Q request) {
+    try {
+      return session.connect().call(method, request);
+    } catch (CommandException e) {
+      if (e.text().endsWith(EtcdError.UNHEALTHY.text())) {
+        session
+            .err()
+            .line("Too few members have been connected for five seconds. Wait, and try again, or")
+            .line("find those that are down with \"quorate ctl endpoint health --cluster\".");
+      }
+      throw e;
+    }
   }
 
   private static void printVariables(
@@ -198,9 +217,8 @@ final class MemberCommands {
   private static void remove(Session session, List<String> arguments) {
     long id = id(arguments);
     MemberRemoveResponse response =
-        session
-            .connect()
-            .call(RpcMethods.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build());
+        change(
+            session, RpcMethods.MEMBER_REMOVE, MemberRemoveRequest.newBuilder().setID(id).build());
     print(session, response, response.getHeader(), response.getMembersList(), id, "removed from");
   }
 

@@ -399,7 +399,9 @@ final class BackupRestoreCommand implements Callable<Integer> {
       return OffsetDateTime.parse(text).toInstant();
     } catch (DateTimeParseException e) {
       throw new BackupException(
-          "--time is " + text + ", but must have the form 2026-12-24T02:00:00Z or +01:00", e);
+          "--time is %s, but must be like 2026-12-24T02:00:00Z or 2026-12-24T03:00:00+01:00"
+              .formatted(text),
+          e);
     }
   }
 }
