@@ -331,9 +331,9 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       scheduleStep(isPaced ? pacedPauseAfter(CompactionPacer.SLICE) : Duration.ZERO);
       return;
     }
-    // Rows are removed right behind the archive, while their pages are still cached.
+    // Rows are found right behind the archive, while their pages are still cached.
     long settled = dependencies.archive().settledTo(running.at());
-    if (settled < running.at() && settled <= store.compactionProgress().cursor().main()) {
+    if (settled < running.at() && !store.canCompactBefore(settled)) {
       scheduleStep(HELD_PAUSE);
       if (!isPaced) {
         ActorRef<Command> self = getContext().getSelf();
@@ -357,7 +357,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
       compaction = null;
       dependencies.hashes().compactionFinished(running.at());
     } else {
-      scheduleStep(pauseAfter(took, isPaced));
+      scheduleStep(pauseAfter(took, isPaced, step.removed() > 0));
     }
   }
 
@@ -370,7 +370,7 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     boolean isFinished = store.findObsolete(running.at(), pace.rowsMax());
     Duration took = report(running, new LmdbStore.CompactionStep(0, false), begin);
     if (!isFinished) {
-      scheduleStep(pauseAfter(took, false));
+      scheduleStep(pauseAfter(took, false, false));
     }
   }
 
@@ -414,9 +414,10 @@ public final class Checkpointer extends AbstractBehavior<Checkpointer.Command> {
     return this;
   }
 
-  /** At least as long as the step, whose sync has delayed those of the log. */
-  private Duration pauseAfter(Duration step, boolean isPaced) {
-    return Collections.max(List.of(step, pace.pause(), isPaced ? pacedPauseAfter(step) : step));
+  /** At least as long as the step. The configured pause lets the log sync between two removals. */
+  private Duration pauseAfter(Duration step, boolean isPaced, boolean hasRemoved) {
+    return Collections.max(
+        List.of(step, hasRemoved ? pace.pause() : step, isPaced ? pacedPauseAfter(step) : step));
   }
 
   private static Duration pacedPauseAfter(Duration step) {

@@ -81,7 +81,7 @@ final class Archiver {
   long step(long last, long now) throws IOException {
     Revision from;
     try (DiskView view = store.openView()) {
-      from = Collections.max(List.of(position, directory.end(), MetaRows.firstIntact(view)));
+      from = Collections.max(List.of(position, directory.end(), MetaRows.firstUncompacted(view)));
     }
     long bytesMax = bytesMax();
     if (from.main() > last || bytesMax == 0) {
@@ -95,7 +95,7 @@ final class Archiver {
     Shrinkage shrinkage;
     Revision to;
     try (DiskView view = store.openView()) {
-      from = Collections.max(List.of(from, MetaRows.firstIntact(view)));
+      from = Collections.max(List.of(from, MetaRows.firstUncompacted(view)));
       harvest =
           Harvest.read(
               view,

@@ -47,8 +47,7 @@ public final class LmdbStore implements AutoCloseable {
   private volatile LmdbGeneration current;
   private @Nullable StoreMeta meta;
   private volatile long diskBytes;
-  private CompactionProgress compactionProgress = CompactionProgress.NONE;
-  private long compactingAt;
+  private Compactor compactor = new Compactor(CompactionProgress.NONE, false);
   // What findObsolete has found up to which row, and compact has not removed yet.
   private long obsoleteBytes;
   private Revision obsoleteCursor = Revision.START;
@@ -143,12 +142,12 @@ public final class LmdbStore implements AutoCloseable {
             diskBytes = value.longAt(0);
           } else if (key.equals(MetaRows.INSTALLED)) {
             installedIndex = value.longAt(0);
-          } else if (key.equals(MetaRows.COMPACTION)) {
-            compactionProgress = CompactionProgress.decode(value);
           }
           return true;
         });
     keyCount = KeyCount.read(view, meta);
+    CompactionProgress stored = MetaRows.compactionProgress(view);
+    compactor = new Compactor(stored, meta != null && meta.compacted() > stored.finished());
   }
 
   /** The metadata of the last checkpoint; null when there was none. */
@@ -218,7 +217,12 @@ public final class LmdbStore implements AutoCloseable {
 
   /** The progress of the physical compaction. */
   public CompactionProgress compactionProgress() {
-    return compactionProgress;
+    return compactor.progress();
+  }
+
+  /** Whether a step of the compaction has work to do before it scans revision {@code scanTo}. */
+  public boolean canCompactBefore(long scanTo) {
+    return compactor.hasWorkBefore(scanTo);
   }
 
   /** The size of the file, without space that LMDB has never used, in bytes. Any thread. */
@@ -440,8 +444,8 @@ public final class LmdbStore implements AutoCloseable {
   }
 
   /**
-   * Removes some of the rows that a compaction at {@code at} makes obsolete, in one synced
-   * transaction. A checkpoint with that compact revision must have been written.
+   * Finds some of the rows that a compaction at {@code at} makes obsolete, or removes some in one
+   * synced transaction. A checkpoint with that compact revision must have been written.
    *
    * @param rowsMax how many rows to remove at most
    */
@@ -453,32 +457,24 @@ public final class LmdbStore implements AutoCloseable {
   public CompactionStep compact(long at, long scanTo, int rowsMax) {
     StoreMeta state = meta;
     Check.that(state != null && state.compacted() >= at, "compaction before its checkpoint");
-    if (at != compactingAt) {
-      // An earlier compaction may have stopped within its own revision, whose tombstones it kept.
-      compactionProgress = compactionProgress.rewound();
-      compactingAt = at;
-    }
-    Compactor.Slice slice = new Compactor(current).slice(compactionProgress, at, scanTo, rowsMax);
-    CompactionProgress next = slice.progress();
-    if (slice.removed() == 0 && next.finished() != at) {
-      // After a restart these rows are scanned again.
-      compactionProgress = next;
+    Compactor.Removal removal = compactor.next(current, at, scanTo, rowsMax).orElse(null);
+    if (removal == null) {
       return new CompactionStep(0, false);
     }
     LmdbWriter writer = new LmdbWriter(current);
-    long bytes = Math.max(0, diskBytes - slice.countedBytes());
+    long bytes = Math.max(0, diskBytes - removal.countedBytes());
     current.write(
         txn -> {
-          slice.remove(txn);
+          removal.write(writer, txn);
           writer.putMeta(txn, MetaRows.DISK_BYTES, Bytes.ofLong(bytes));
-          writer.putMeta(txn, MetaRows.COMPACTION, next.rewound().encode());
         },
         commitObserver);
+    compactor.committed(removal);
     diskBytes = bytes;
     countPages();
-    compactionProgress = next;
-    obsoleteBytes = next.finished() == at ? 0 : Math.max(0, obsoleteBytes - slice.countedBytes());
-    return new CompactionStep(slice.removed(), next.finished() == at);
+    boolean isFinished = removal.progress().finished() == at;
+    obsoleteBytes = isFinished ? 0 : Math.max(0, obsoleteBytes - removal.countedBytes());
+    return new CompactionStep(removal.rows().size(), isFinished);
   }
 
   /**
@@ -503,10 +499,10 @@ public final class LmdbStore implements AutoCloseable {
    * #countedBytes}; returns whether all are found. Writes nothing.
    */
   public boolean findObsolete(long at, int rowsMax) {
-    Revision from = Collections.max(List.of(obsoleteCursor, compactionProgress.cursor()));
+    CompactionProgress removed = compactor.progress();
+    Revision from = Collections.max(List.of(obsoleteCursor, removed.cursor()));
     Compactor.Slice slice =
-        new Compactor(current)
-            .slice(new CompactionProgress(compactionProgress.finished(), from), at, at, rowsMax);
+        Compactor.scan(current, new CompactionProgress(removed.finished(), from), at, at, rowsMax);
     boolean isFinished = slice.progress().finished() == at;
     obsoleteBytes += slice.countedBytes();
     obsoleteCursor = isFinished ? Revision.firstOf(at + 1) : slice.progress().cursor();
@@ -579,7 +575,6 @@ public final class LmdbStore implements AutoCloseable {
     current = next;
     meta = null;
     diskBytes = 0;
-    compactionProgress = CompactionProgress.NONE;
     obsoleteBytes = 0;
     obsoleteCursor = Revision.START;
     try (DiskView view = openView()) {

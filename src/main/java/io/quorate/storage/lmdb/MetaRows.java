@@ -58,12 +58,18 @@ public final class MetaRows {
     return new StoreImport.TableRow(INSTALLED, Bytes.ofLong(index));
   }
 
-  /** The first write from which a compaction has removed no superseded row. */
-  public static Revision firstIntact(DiskView view) {
-    CompactionProgress progress =
-        view.get(SystemTable.META, COMPACTION)
-            .map(CompactionProgress::decode)
-            .orElse(CompactionProgress.NONE);
+  static CompactionProgress compactionProgress(DiskView view) {
+    return view.get(SystemTable.META, COMPACTION)
+        .map(CompactionProgress::decode)
+        .orElse(CompactionProgress.NONE);
+  }
+
+  /**
+   * The first write whose superseded row a compaction may have left. An unfinished compaction may
+   * have removed those of later writes, too.
+   */
+  public static Revision firstUncompacted(DiskView view) {
+    CompactionProgress progress = compactionProgress(view);
     return Revision.firstOf(Math.max(KvStore.FIRST_REVISION, progress.cursor().main()) + 1);
   }
 }

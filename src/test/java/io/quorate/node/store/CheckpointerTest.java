@@ -136,7 +136,7 @@ class CheckpointerTest {
 
       assertThat(hashes.find(120)).isEqualTo(harness.hashKv(120));
       assertThat(hashes.find(141)).isEqualTo(harness.hashKv(141));
-      assertThat(heard).containsExactly("removed 100", "removed 30");
+      assertThat(heard).containsExactly("removed 0", "removed 100", "removed 30");
     }
   }
 

@@ -17,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +43,14 @@ class CompactionTest extends LmdbFixture {
     return DiskRows.of(disk).stream()
         .map(row -> row.key() + "@" + row.main() + "." + row.sub() + (row.isTombstone() ? "-" : ""))
         .toList();
+  }
+
+  /** Takes steps until one has removed rows, and has left others. */
+  private void removeOnce(int rowsMax) {
+    harness.flush();
+    for (int before = rows().size(); rows().size() == before; ) {
+      assertThat(harness.removeRows(rowsMax)).isFalse();
+    }
   }
 
   private long recountedBytes() {
@@ -126,13 +136,56 @@ class CompactionTest extends LmdbFixture {
   }
 
   @Test
+  void removesRowsInTheOrderOfTheirRevisions() {
+    List.of("a", "b", "c", "d", "d", "c", "b", "a").forEach(this::put);
+    harness.compact(9);
+    List<String> removed = new ArrayList<>();
+    for (boolean isFinished = false; !isFinished; ) {
+      harness.flush();
+      List<String> before = rows();
+      isFinished = harness.removeRows(1);
+      before.stream().filter(row -> !rows().contains(row)).forEach(removed::add);
+    }
+    assertThat(removed).containsExactly("a@2.0", "b@3.0", "c@4.0", "d@5.0");
+  }
+
+  /** The first crash comes at any point of a window; after it, the process survives one step. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20, 40, 55, 70})
+  void endsWithTheSameRowsIfItCrashesAfterEveryStep(int stepsBeforeCrash) {
+    Random random = new Random(stepsBeforeCrash);
+    for (int i = 0; i < 100; i++) {
+      String key = "k" + random.nextInt(12);
+      put(key);
+      if (random.nextInt(4) == 0) {
+        delete(key);
+      }
+    }
+    put("last");
+    long at = harness.store().revision();
+    List<Object> answers = answersFrom(at);
+    int live = harness.range(KvOp.Range.of(new KeyRange(Bytes.EMPTY, null))).kvs().size();
+    harness.compact(at);
+    for (int step = 1; !disk.compact(at, 3); step++) {
+      if (step >= stepsBeforeCrash) {
+        disk.reopen();
+      }
+      assertThat(step).isLessThan(150);
+    }
+    assertThat(rows()).hasSize(live);
+    assertThat(answersFrom(at)).isEqualTo(answers);
+    assertThat(IntStream.range(0, 12).filter(key -> hasKey("k" + key))).hasSize(live - 1);
+    assertThat(disk.bytes()).isEqualTo(recountedBytes());
+  }
+
+  @Test
   void aStepEndsWithinALargeRevision() {
     for (int i = 0; i < 10; i++) {
       put("k" + i);
     }
     deleteAll("k", "l");
     harness.compact(harness.store().revision());
-    assertThat(harness.removeRows(3)).isFalse();
+    removeOnce(3);
     assertThat(rows()).hasSize(17);
   }
 
@@ -161,7 +214,7 @@ class CompactionTest extends LmdbFixture {
       put("large" + i);
     }
     harness.compact(harness.store().revision());
-    assertThat(harness.removeRows(100)).as("removed all at once").isFalse();
+    removeOnce(100);
     assertThat(harness.removeRows(100)).isTrue();
     assertThat(rows()).hasSize(6);
     assertThat(disk.bytes()).isEqualTo(recountedBytes());
@@ -172,7 +225,10 @@ class CompactionTest extends LmdbFixture {
     List.of("a", "a", "a", "a").forEach(this::put);
     harness.compact(5);
     harness.flush();
+    // A resumed compaction removes at once what it has found.
+    disk.reopen();
     assertThat(disk.store().compact(5, 3, 100).finished()).isFalse();
+    assertThat(disk.store().canCompactBefore(3)).isFalse();
     assertThat(rows()).containsExactly("a@3.0", "a@4.0", "a@5.0");
     assertThat(disk.store().compact(5, 5, 100).finished()).isTrue();
     assertThat(rows()).containsExactly("a@5.0");
@@ -199,7 +255,10 @@ class CompactionTest extends LmdbFixture {
               });
       flip.run();
       try (Txn<ByteBuffer> txn = generation.env().txnWrite()) {
-        new Compactor(generation).slice(CompactionProgress.NONE, 5, 5, 100).remove(txn);
+        new Compactor(CompactionProgress.NONE, false)
+            .next(generation, 5, 5, 100)
+            .orElseThrow()
+            .write(new LmdbWriter(generation), txn);
         assertThat(generation.revs().stat(txn).entries).as("bit %d", bit).isEqualTo(3);
         assertThat(generation.revs().get(txn, new LmdbKeys().ofRevision(new Revision(2, 0))))
             .isNull();
