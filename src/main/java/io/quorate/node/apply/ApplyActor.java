@@ -187,7 +187,9 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     this.clock = dependencies.threads().clock();
     this.pace =
         new CheckpointPace(
-            clock.nanoTime(), new SplittableRandom(dependencies.memberId())::nextDouble);
+            clock.nanoTime(),
+            limits.memtableBytes(),
+            new SplittableRandom(dependencies.memberId())::nextDouble);
     this.machine = restore.get();
     timers.startTimerWithFixedDelay(Signal.TICK, TICK);
     publishSummary();
@@ -415,7 +417,8 @@ public final class ApplyActor extends AbstractBehavior<ApplyActor.Command> {
     }
     Memtable active = machine.activeMemtable();
     boolean full = active.heapBytes() >= limits.memtableBytes();
-    boolean old = pace.isDue(clock.nanoTime(), active.rows(), active.heapBytes());
+    long keyTableBytes = dependencies.disk().pages().keyBytes();
+    boolean old = pace.isDue(clock.nanoTime(), active.rows(), active.heapBytes(), keyTableBytes);
     boolean awaited = !checkpointWaiters.isEmpty() || checkpoint.unfinished() || startStateChanged;
     boolean wanted = (awaited && !machine.isPaused()) || scheduled != null;
     if (full || wanted || (old && machine.appliedIndex() > checkpoint.index())) {

@@ -8,12 +8,29 @@ import java.util.function.DoubleSupplier;
  * Decides when a memtable that is not full is written. Syncs of the log wait for a checkpoint, and
  * the memtable and LMDB's dirty pages take memory, so checkpoints should be small. But small ones
  * write the same pages more often. So under a light load they are as frequent as a small share of
- * the time allows, and one follows as soon as writes pause. Used by one thread; times are
- * monotonic, in nanoseconds.
+ * the time allows, and one follows as soon as writes pause.
+ *
+ * <p>A checkpoint copies a page for each changed key, which costs far more than a small row. If the
+ * table of keys is small enough that the rows of one memtable share its pages, small rows therefore
+ * wait until they outweigh that table.
+ *
+ * <p>Used by one thread; times are monotonic, in nanoseconds.
  */
 final class CheckpointPace {
-  /** The age at which any memtable is written. */
+  /** The age at which any memtable is written. With its size, this bounds the replay of a start. */
+  private static final Duration DEFERRED_AGE_MAX = Duration.ofMinutes(1);
+
+  /** The same if waiting saves no pages. */
   private static final Duration AGE_MAX = Duration.ofSeconds(10);
+
+  /** Rows are small below this much heap on average. */
+  private static final long SMALL_ROW_BYTES = 1_500;
+
+  /** They wait until they take this many times the size of the table of keys. */
+  private static final int KEY_TABLE_FACTOR = 2;
+
+  /** They do not wait for a table that is larger than this many memtables. */
+  private static final int KEY_TABLE_MEMTABLES_MAX = 2;
 
   private static final Duration AGE_MIN = Duration.ofSeconds(1);
 
@@ -36,15 +53,18 @@ final class CheckpointPace {
   private static final double JITTER = 0.5;
 
   private final DoubleSupplier random;
+  private final long memtableBytes;
   private double scale = 1;
   private long beganNanos;
   private long tookNanos;
   private long appliedNanos;
 
   /**
+   * @param memtableBytes the heap of a full memtable
    * @param random gives numbers from 0 to 1 that differ between members
    */
-  CheckpointPace(long nowNanos, DoubleSupplier random) {
+  CheckpointPace(long nowNanos, long memtableBytes, DoubleSupplier random) {
+    this.memtableBytes = memtableBytes;
     this.random = random;
     this.beganNanos = nowNanos;
     this.appliedNanos = nowNanos;
@@ -66,14 +86,28 @@ final class CheckpointPace {
     appliedNanos = nowNanos;
   }
 
-  /** Whether the active memtable, with so many rows and bytes of heap, is to be written. */
-  boolean isDue(long nowNanos, int rows, long heapBytes) {
+  /**
+   * Whether the active memtable, with so many rows and bytes of heap, is to be written.
+   *
+   * @param keyTableBytes the size of the table of keys on disk
+   */
+  boolean isDue(long nowNanos, int rows, long heapBytes, long keyTableBytes) {
     long age = nowNanos - beganNanos;
+    if (nowNanos - appliedNanos >= PAUSE_MIN.toNanos()) {
+      return true;
+    }
+    if (heapBytes < rows * SMALL_ROW_BYTES
+        && keyTableBytes <= KEY_TABLE_MEMTABLES_MAX * memtableBytes
+        && heapBytes < scaled(Math.min(KEY_TABLE_FACTOR * keyTableBytes, memtableBytes))) {
+      return age >= scaled(DEFERRED_AGE_MAX.toNanos());
+    }
     return age >= AGE_MAX.toNanos()
-        || nowNanos - appliedNanos >= PAUSE_MIN.toNanos()
-        || (heapBytes >= (long) (scale * EARLY_BYTES_MIN)
+        || (heapBytes >= scaled(EARLY_BYTES_MIN)
             && rows <= LIGHT_ROWS_MAX * TimeUnit.NANOSECONDS.toMillis(age) / 1_000
-            && age
-                >= Math.max((long) (scale * (double) AGE_MIN.toNanos()), PAUSE_FACTOR * tookNanos));
+            && age >= Math.max(scaled(AGE_MIN.toNanos()), PAUSE_FACTOR * tookNanos));
+  }
+
+  private long scaled(long threshold) {
+    return (long) (scale * (double) threshold);
   }
 }

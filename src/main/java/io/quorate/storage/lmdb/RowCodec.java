@@ -29,8 +29,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe: the checksum is a field.
  */
 final class RowCodec {
-  /** The largest value that is stored in {@code keys}, too, in bytes. */
-  static final int VALUE_INLINE_BYTES_MAX = 512;
+  /**
+   * The largest value that is written to {@code keys}, too, in bytes. That saves a lookup, but each
+   * checkpoint rewrites the neighbors of a changed key. Readers follow the flags of each row.
+   */
+  static final int VALUE_INLINE_BYTES_MAX = 128;
 
   static final IntConsumer NO_LISTENER = _ -> {};
 
