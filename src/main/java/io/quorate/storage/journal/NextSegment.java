@@ -12,11 +12,14 @@ import org.slf4j.Logger;
 /**
  * Preallocates the next segment in the background. Syncs of the log wait while zeros are written,
  * so the file grows in steps, in proportion to the active segment, and is complete when that is
- * half full. Only the writer of the log calls the methods.
+ * half full. After a start, only the rest of the active segment counts. Only the writer of the log
+ * calls the methods.
  */
 final class NextSegment {
   private static final Logger LOG = FieldLogger.of(NextSegment.class);
-  private static final int CAPACITY_GROWTH = 8;
+
+  /** More would make a young log write several zeros for each byte that it uses. */
+  private static final int CAPACITY_GROWTH = 2;
 
   /** A preallocated segment takes at most the free space divided by this. */
   private static final int FREE_SPACE_DIVISOR = 16;
@@ -34,6 +37,8 @@ final class NextSegment {
   private final AtomicReference<@Nullable FillTarget> pending = new AtomicReference<>();
   private final AtomicReference<@Nullable Preallocated> complete = new AtomicReference<>();
   private FillTarget requested = new FillTarget(0, 0, 0);
+  private long resumedSegment;
+  private long resumedBytes;
 
   // The state of the background thread.
   private @Nullable Preallocated partial;
@@ -52,10 +57,18 @@ final class NextSegment {
     this.freeBytes = freeBytes;
   }
 
+  /** The process has found {@code active} partly written. */
+  void resume(Segment active) {
+    resumedSegment = active.number();
+    resumedBytes = active.end();
+  }
+
   /** Requests the steps that are due now that {@code active} has grown. */
   void follow(Segment active) {
     long wanted = Math.min(settings.segmentBytes(), active.capacity() * CAPACITY_GROWTH);
-    long share = (long) (2.0 * active.end() / active.capacity() * wanted);
+    long start = active.number() == resumedSegment ? resumedBytes : 0;
+    double written = (double) (active.end() - start) / Math.max(1, active.capacity() - start);
+    long share = (long) (2 * written * wanted);
     long due = share >= wanted ? wanted : share - share % Segment.FILL_BYTES;
     if (due > (requested.segment() == active.number() ? requested.dueBytes() : 0)) {
       requested = new FillTarget(active.number(), due, wanted);

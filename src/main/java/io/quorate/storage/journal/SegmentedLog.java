@@ -122,6 +122,7 @@ public final class SegmentedLog implements Closeable {
         active.moveToNewBlocks(disk);
       }
       this.activeFile = disk.open(active.path());
+      nextSegment.resume(active);
     }
   }
 

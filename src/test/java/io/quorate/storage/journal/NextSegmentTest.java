@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class NextSegmentTest {
   private static final int MIB = 1 << 20;
+  private static final int CAPACITY = 4 * MIB;
 
   @TempDir Path directory;
   private long freeBytes = 1L << 40;
@@ -29,27 +30,42 @@ class NextSegmentTest {
   }
 
   private void follow(long segment, long end) {
-    next.follow(new Segment(directory, new SegmentHeader(segment, 0, List.of()), MIB, end));
+    next.follow(segment(segment, end));
+  }
+
+  private Segment segment(long number, long end) {
+    return new Segment(directory, new SegmentHeader(number, 0, List.of()), CAPACITY, end);
   }
 
   /** On a slow disk, a step for a later segment may run before the writer has renamed the file. */
   @Test
   void leavesAFileAloneOnceItIsTaken() throws IOException {
-    follow(1, MIB / 2);
+    follow(1, CAPACITY / 2);
     Preallocated taken = requireNonNull(next.take());
     try (JournalDisk.DiskFile file = taken.file()) {
       file.write(ByteBuffer.wrap(new byte[] {7}), 0);
-      follow(2, MIB / 2);
+      follow(2, CAPACITY / 2);
       assertThat(Files.readAllBytes(taken.path())[0]).isEqualTo((byte) 7);
     }
   }
 
   @Test
+  void spreadsTheZerosOverTheRestOfASegmentAfterAStart() throws IOException {
+    next.resume(segment(1, CAPACITY / 2));
+    follow(1, CAPACITY / 2 + 1);
+    assertThat(directory).isEmptyDirectory();
+    follow(1, CAPACITY / 2 + CAPACITY / 8);
+    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(4 * MIB);
+    follow(1, CAPACITY / 2 + CAPACITY / 4);
+    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(8 * MIB);
+  }
+
+  @Test
   void endsEarlyIfTheDiskFillsBetweenTwoSteps() throws IOException {
-    follow(1, MIB / 8);
+    follow(1, CAPACITY / 8);
     assertThat(next.take()).isNull();
     freeBytes = MIB;
-    follow(1, MIB / 4);
+    follow(1, CAPACITY / 4);
     Preallocated taken = requireNonNull(next.take());
     taken.file().close();
     assertThat(taken.capacity()).isEqualTo(2 * MIB).isEqualTo(Files.size(taken.path()));

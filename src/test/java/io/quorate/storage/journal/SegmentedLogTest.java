@@ -315,15 +315,15 @@ class SegmentedLogTest {
       }
       assertThat(log.state().segments())
           .extracting(Segment::capacity)
-          .startsWith(4L << 10, 32L << 10);
+          .startsWith(4L << 10, 8L << 10, 16L << 10);
     }
-    assertThat(Files.size(segment(directory, 2))).isEqualTo(32 << 10);
+    assertThat(Files.size(segment(directory, 2))).isEqualTo(8 << 10);
   }
 
   @Test
   void preallocatesInStepWithTheActiveSegment() throws IOException {
     JournalSettings growing =
-        new JournalSettings(directory, 8 << 20, 1 << 20, 16 << 20, 64 << 10, 64 << 10);
+        new JournalSettings(directory, 8 << 20, 2 << 20, 16 << 20, 64 << 10, 64 << 10);
     Path next = directory.resolve("next-0.tmp");
     Set<Long> mebibytes = new LinkedHashSet<>();
     try (SegmentedLog log = SegmentedLog.open(growing)) {
@@ -332,8 +332,8 @@ class SegmentedLogTest {
         write(log, append(1, index, index + 19));
         log.awaitBackground();
       }
-      assertThat(mebibytes).containsExactly(0L, 1L, 2L, 3L, 4L, 5L, 6L, 7L, 8L);
-      assertThat(log.state().segments().get(1).capacity()).isEqualTo(8 << 20);
+      assertThat(mebibytes).containsExactly(0L, 1L, 2L, 3L, 4L);
+      assertThat(log.state().segments().get(1).capacity()).isEqualTo(4 << 20);
     }
   }
 
