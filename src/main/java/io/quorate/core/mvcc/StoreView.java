@@ -116,7 +116,11 @@ public final class StoreView {
 
   /** The newest row of the same key not above {@code revision}, perhaps a tombstone. */
   @Nullable RevisionRow newestUpTo(RevisionRow newest, long revision) {
-    RevisionRow row = newest.main() > revision ? skipLaterRows(newest, revision) : newest;
+    RevisionRow row = newest;
+    if (newest.main() > revision) {
+      RevisionRow known = shortcuts == null ? null : shortcuts.versionAt(newest.key(), revision);
+      row = known != null ? known : skipLaterRows(newest, revision);
+    }
     while (row != null && row.main() > revision) {
       Revision previous = row.previous();
       if (previous == null && revision < compacted() && row.main() > revision + 2) {
@@ -278,10 +282,16 @@ public final class StoreView {
    * about as much as the walk. Like the links, the results are only hints.
    */
   private final class Shortcuts {
-    /** How many links pay for one step of the scan, and for the first bisection of a walk. */
-    private static final int STEP_LINKS = 256;
+    /** How many links pay for one step of the scan. */
+    private static final int STEP_LINKS = 32;
 
     private static final int STEP_ROWS = STEP_LINKS / 4;
+
+    /** More keys are likely to follow a second one. A scanned row costs half as much as a link. */
+    private static final int RANGE_STEP_ROWS = 2 * STEP_LINKS;
+
+    /** How many links pay for the first bisection of a walk. */
+    private static final int BISECTION_LINKS = 256;
 
     /** How many links pay for one row at each point that a bisection probes. */
     private static final int LINKS_PER_PROBED_ROW = 64;
@@ -289,10 +299,10 @@ public final class StoreView {
     /** The scan ends when its keys take this much of the heap. */
     private static final long HEAP_BYTES_MAX = 512 << 10;
 
-    private static final int ENTRY_BYTES = 96;
+    private static final int ENTRY_BYTES = 224;
 
     final long target;
-    private final HashMap<Bytes, Revision> first = new HashMap<>();
+    private final HashMap<Bytes, RevisionRow> first = new HashMap<>();
     private Revision scanFrom;
     private long heapBytes;
     private long allLinks;
@@ -309,18 +319,36 @@ public final class StoreView {
     Revision furthest(Bytes key, Revision reached, long links) {
       boolean scans = ++allLinks % STEP_LINKS == 0 && heapBytes < HEAP_BYTES_MAX;
       if (scans) {
-        forEachHead(scanFrom, STEP_ROWS, this::note);
+        forEachHead(scanFrom, links == allLinks ? STEP_ROWS : RANGE_STEP_ROWS, this::note);
       }
-      Revision found = scans || links == 1 ? first.get(key) : null;
-      if (found == null && links >= STEP_LINKS && Long.bitCount(links) == 1) {
+      RevisionRow noted = scans || links == 1 ? first.get(key) : null;
+      Revision found = noted == null ? null : noted.revision();
+      if (found == null && links >= BISECTION_LINKS && Long.bitCount(links) == 1) {
         found = bisect(key, reached, links / LINKS_PER_PROBED_ROW);
       }
       return found != null && found.main() > target && found.isBefore(reached) ? found : reached;
     }
 
+    /**
+     * The row of {@code key} at {@code revision}, if the scan has met the update that superseded
+     * it. The link may be damaged, but consecutive versions prove it.
+     */
+    @Nullable RevisionRow versionAt(Bytes key, long revision) {
+      RevisionRow update = revision == target ? first.get(key) : null;
+      Revision link = update == null || update.kv().version() < 2 ? null : update.previous();
+      RevisionRow row = link == null || link.main() > target ? null : at(link);
+      return update != null
+              && row != null
+              && row.key().equals(key)
+              && row.kv().createRevision() == update.kv().createRevision()
+              && row.kv().version() == update.kv().version() - 1
+          ? row
+          : null;
+    }
+
     private boolean note(RevisionRow row) {
       scanFrom = row.revision().next();
-      if (first.putIfAbsent(row.key(), row.revision()) == null) {
+      if (first.putIfAbsent(row.key(), row) == null) {
         heapBytes += Heap.sizeOf(row.key()) + ENTRY_BYTES;
       }
       return heapBytes < HEAP_BYTES_MAX;

@@ -6,9 +6,11 @@ import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.RevisionRow;
 import io.quorate.core.mvcc.StoreView;
 import io.quorate.core.mvcc.SystemTable;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -57,28 +59,36 @@ public final class AttachedKeys {
    * @param meter is told of each key that is held in memory, and may throw
    */
   public static List<Bytes> visible(StoreView view, long lease, Consumer<Bytes> meter) {
-    Set<Bytes> keys = new LinkedHashSet<>();
-    Predicate<Bytes> add =
+    List<Bytes> keys = new ArrayList<>();
+    forEach(
+        view,
+        lease,
         key -> {
-          if (keys.add(key)) {
-            meter.accept(key);
-          }
-          return true;
-        };
-    forEach(view, lease, add);
+          meter.accept(key);
+          return keys.add(key);
+        });
+    keys.sort(null);
     // A large entry may have attached and detached some keys, although it is not visible yet.
+    Set<Bytes> attached = new TreeSet<>();
+    Set<Bytes> detached = new TreeSet<>();
     view.forEachRow(
         Revision.firstOf(view.revision() + 1),
         false,
         unfinished -> {
-          RevisionRow row = view.getWithoutValue(unfinished.key(), view.revision());
-          if (row != null && row.kv().lease() == lease) {
-            return add.test(unfinished.key());
+          Bytes key = unfinished.key();
+          RevisionRow row = view.getWithoutValue(key, view.revision());
+          boolean isListed = Collections.binarySearch(keys, key) >= 0;
+          if (isListed != (row != null && row.kv().lease() == lease)
+              && (isListed ? attached : detached).add(key)) {
+            meter.accept(key);
           }
-          keys.remove(unfinished.key());
           return true;
         });
-    return keys.stream().sorted().toList();
+    keys.removeIf(attached::contains);
+    if (keys.addAll(detached)) {
+      keys.sort(null);
+    }
+    return keys;
   }
 
   private static void forEach(StoreView view, Bytes prefix, Bytes from, Predicate<Bytes> visitor) {

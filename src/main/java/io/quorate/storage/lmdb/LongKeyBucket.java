@@ -18,6 +18,8 @@ final class LongKeyBucket {
 
   private static final int ENTRY_OVERHEAD_BYTES = 16;
 
+  private static final int LENGTH_BYTES_MAX = 5;
+
   private LongKeyBucket() {}
 
   /** The estimated size of {@code entries}, in bytes. */
@@ -72,12 +74,12 @@ final class LongKeyBucket {
     Bytes bytes = out.toBytes();
     ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.size() + Integer.BYTES);
     buffer.put(bytes.unsafeArray());
-    buffer.putInt(checksum(lmdbKey, bytes));
+    buffer.putInt(checksum(lmdbKey, buffer.duplicate().flip()));
     return buffer.flip();
   }
 
   static List<LongKeyTable.LongKeyEntry> decode(ByteBuffer lmdbKey, ByteBuffer in) {
-    ByteReader reader = verified(lmdbKey, in);
+    ByteReader reader = new ByteReader(Bytes.copyOf(verified(lmdbKey, in)));
     List<LongKeyTable.LongKeyEntry> entries = new ArrayList<>();
     while (!reader.isAtEnd()) {
       entries.add(
@@ -89,29 +91,36 @@ final class LongKeyBucket {
     return entries;
   }
 
-  /** The suffix of the first entry. */
+  /** The suffix of the first entry. It copies no other one, since a search probes many buckets. */
   static Bytes firstSuffix(ByteBuffer lmdbKey, ByteBuffer in) {
-    return verified(lmdbKey, in).getBytes();
+    ByteBuffer entries = verified(lmdbKey, in);
+    int size = reader(entries, LENGTH_BYTES_MAX).getVarInt();
+    return reader(entries, LENGTH_BYTES_MAX + size).getBytes();
   }
 
-  private static ByteReader verified(ByteBuffer lmdbKey, ByteBuffer in) {
+  private static ByteReader reader(ByteBuffer entries, int bytesMax) {
+    return new ByteReader(Bytes.copyOf(entries.slice(0, Math.min(bytesMax, entries.limit()))));
+  }
+
+  /** The entries of the bucket {@code in}. */
+  private static ByteBuffer verified(ByteBuffer lmdbKey, ByteBuffer in) {
     if (in.remaining() <= Integer.BYTES) {
       throw new CorruptStoreException("bucket of " + in.remaining() + " bytes");
     }
-    Bytes bytes = Bytes.copyOf(in.slice(in.position(), in.remaining() - Integer.BYTES));
+    ByteBuffer entries = in.slice(in.position(), in.remaining() - Integer.BYTES);
     int expected = in.getInt(in.limit() - Integer.BYTES);
-    int actual = checksum(lmdbKey, bytes);
+    int actual = checksum(lmdbKey, entries.duplicate());
     if (expected != actual) {
       throw new CorruptStoreException(
           String.format("bucket checksum is %08x, expected %08x", actual, expected));
     }
-    return new ByteReader(bytes);
+    return entries;
   }
 
-  private static int checksum(ByteBuffer lmdbKey, Bytes bytes) {
+  private static int checksum(ByteBuffer lmdbKey, ByteBuffer entries) {
     CRC32C crc = new CRC32C();
     crc.update(lmdbKey.duplicate());
-    crc.update(bytes.unsafeArray());
+    crc.update(entries);
     return (int) crc.getValue();
   }
 }

@@ -145,26 +145,24 @@ final class LongKeyTable {
       return null;
     }
     // Both bounds are ordinals of buckets, so the gaps between these cost no steps.
-    long high = ordinalBefore(cursor, sought, BucketOrdinals.END);
+    boolean hasLater =
+        cursor.get(sought.putLong(ORDINAL_AT, BucketOrdinals.END), GetOp.MDB_SET_RANGE);
+    long high = ordinalOf(cursor, hasLater ? cursor.prev() : cursor.last());
     while (low < high) {
       long found = ordinalAfter(cursor, sought, low + (high - low) / 2);
       if (LongKeyBucket.firstSuffix(cursor.key(), cursor.val()).compareTo(suffix) <= 0) {
         low = found;
       } else {
-        high = ordinalBefore(cursor, sought, found);
+        high = ordinalOf(cursor, cursor.prev());
       }
     }
     ordinalAfter(cursor, sought, low - 1);
     return new LocatedBucket(low, LongKeyBucket.decode(cursor.key(), cursor.val()));
   }
 
-  /**
-   * Moves to the last bucket below {@code ordinal} with the prefix of {@code sought}, which has
-   * one.
-   */
-  private static long ordinalBefore(Cursor<ByteBuffer> cursor, ByteBuffer sought, long ordinal) {
-    boolean hasLater = cursor.get(sought.putLong(ORDINAL_AT, ordinal), GetOp.MDB_SET_RANGE);
-    Check.that(hasLater ? cursor.prev() : cursor.last(), "no bucket before %d", ordinal);
+  /** The ordinal of the bucket to which {@code cursor} must have moved. */
+  private static long ordinalOf(Cursor<ByteBuffer> cursor, boolean hasMoved) {
+    Check.that(hasMoved, "a bucket of long keys has vanished");
     return cursor.key().getLong(cursor.key().position() + ORDINAL_AT);
   }
 

@@ -19,7 +19,7 @@ public final class KvStoreHarness {
   private final TreeMap<Long, TreeSet<Bytes>> attached = new TreeMap<>();
   private final TreeSet<Long> leases = new TreeSet<>();
   private List<KeyValueHash> hashes = new ArrayList<>();
-  private KvStore store = new KvStore(KvStore.FIRST_REVISION, KvStore.NEVER_COMPACTED, 0);
+  private KvStore store;
   private Memtable unwritten;
   private int pauses;
   private long switchedRevision;
@@ -27,7 +27,13 @@ public final class KvStoreHarness {
 
   /** A new store on an empty disk. */
   public KvStoreHarness(TestDisk disk) {
+    this(disk, KvStore.FIRST_REVISION);
+  }
+
+  /** Continues a store that has {@code revision} on its disk, and was never compacted. */
+  public KvStoreHarness(TestDisk disk, long revision) {
     this.disk = disk;
+    this.store = new KvStore(revision, KvStore.NEVER_COMPACTED, 0);
   }
 
   /** The result of an operation, and its events. */

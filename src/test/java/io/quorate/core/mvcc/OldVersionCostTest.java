@@ -60,7 +60,7 @@ class OldVersionCostTest {
       put("node" + i % 200);
     }
     harness.flush();
-    assertThat(rowsPassed("node", 201, 200)).isLessThan(2_000);
+    assertThat(rowsPassed("node", 201, 200)).isLessThan(700);
   }
 
   @Test

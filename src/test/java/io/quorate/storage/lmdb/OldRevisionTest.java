@@ -1,5 +1,6 @@
 package io.quorate.storage.lmdb;
 
+import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,11 +10,14 @@ import io.quorate.core.mvcc.KeyRange;
 import io.quorate.core.mvcc.KvOp;
 import io.quorate.core.mvcc.KvStore;
 import io.quorate.core.mvcc.KvStoreHarness;
+import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.core.mvcc.RangeReader;
 import io.quorate.core.mvcc.Revision;
 import io.quorate.core.mvcc.StoreView;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +80,28 @@ class OldRevisionTest {
     Tampering.damageRevision(dir, Revision.firstOf(10));
     assertThat(valueAt(3)).isEqualTo(Bytes.utf8("v2"));
     assertThatThrownBy(() -> valueAt(10)).isInstanceOf(CorruptStoreException.class);
+  }
+
+  /** The head of a large row is not verified when a range looks for shortcuts. */
+  @Test
+  void aShortcutDoesNotFollowADamagedLinkToAnEarlierVersion() {
+    long target = LAST + 3;
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      KvStoreHarness harness = new KvStoreHarness(disk, LAST);
+      List.of("z", "z", "a", "z").forEach(key -> harness.write(putOf(key, "v".repeat(10_000))));
+      IntStream.range(0, 50).forEach(_ -> harness.write(putOf("a", "")));
+      harness.flush();
+    }
+    link(target + 1, LAST + 1);
+
+    try (LmdbDisk disk = new LmdbDisk(dir)) {
+      KeyRange all = new KeyRange(Bytes.EMPTY, null);
+      var range =
+          new KvOp.Range(all, 0, target, KvOp.Sort.NONE, false, false, KvOp.RevisionBounds.NONE);
+      assertThat(new KvStoreHarness(disk, target + 51).range(range).kvs())
+          .extracting(MvccKeyValue::modRevision)
+          .containsExactly(target, LAST - 1L, (long) LAST, LAST + 2L);
+    }
   }
 
   @Test
