@@ -102,7 +102,7 @@ class NodeMetricsTest extends SimulatedCluster {
     assertThat(of(metrics, "etcd_server_proposals_pending")).isEqualTo(3);
     proposals.done(1, new CommandResponse.Done(1));
     proposals.failUnapplied(2, io.quorate.base.EtcdError.NO_LEADER.exception());
-    proposals.expire(11, java.util.Set::of);
+    proposals.expire(11, java.util.Set::of, Runnable::run);
     assertThat(of(metrics, "etcd_server_proposals_pending")).isZero();
     assertThat(of(metrics, "etcd_server_proposals_failed_total")).isEqualTo(2);
   }

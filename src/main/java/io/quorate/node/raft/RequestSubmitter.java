@@ -17,6 +17,7 @@ import io.quorate.node.request.PendingReads;
 import io.quorate.node.request.RaftInbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -46,12 +47,14 @@ final class RequestSubmitter {
   private final SoleMember soleMember = new SoleMember();
   private final LeaseRevocations revocations;
   private final TimeStamper stamper;
+  private final Executor responses;
   private int readTicks;
   private boolean refused;
   // The end of the log at the last call of noteAppended.
   private long noted = Long.MAX_VALUE;
 
-  RequestSubmitter(RaftActor.Dependencies dependencies, TimeStamper stamper) {
+  RequestSubmitter(RaftActor.Dependencies dependencies, TimeStamper stamper, Executor responses) {
+    this.responses = responses;
     this.stamper = stamper;
     this.inbox = dependencies.inbox();
     this.proposals = dependencies.proposals();
@@ -67,7 +70,7 @@ final class RequestSubmitter {
 
   /** A tick has passed. */
   void tick(RaftCore raft, long nowNanos) {
-    proposals.expire(nowNanos, inbox::ids);
+    proposals.expire(nowNanos, inbox::ids, responses);
     reads.expire(nowNanos);
     // Otherwise timed out proposals would accumulate, and be proposed once that is possible.
     inbox.dropUnless(proposals::isPending);

@@ -63,7 +63,8 @@ final class RunningRaft extends AbstractBehavior<RaftCommand> {
     this.stalls = actor.stalls;
     this.snapshots = actor.snapshots;
     this.stamper = new TimeStamper(dependencies.owner());
-    this.submitter = new RequestSubmitter(dependencies, stamper);
+    this.submitter =
+        new RequestSubmitter(dependencies, stamper, context.getSystem().executionContext());
     this.removal = new RemovalDetector(dependencies.owner()::onRemoved);
     this.status = new StatusReporter(dependencies.owner());
     this.priority = new LeaderPriority(raft, actor.settings.leaderPriority());

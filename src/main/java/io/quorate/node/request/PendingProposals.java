@@ -265,13 +265,13 @@ public final class PendingProposals {
   }
 
   /**
-   * Fails the proposals whose time is over.
+   * Fails the proposals whose time is over, on {@code executor}, since they may be many.
    *
    * @param untouched gives the ids of those that were never submitted, for want of a leader; asked
    *     only if any proposal is late. Their clients may retry, and etcd's do. The outcome of the
    *     other late ones is unknown
    */
-  public void expire(long nowNanos, Supplier<Set<Long>> untouched) {
+  public void expire(long nowNanos, Supplier<Set<Long>> untouched, Executor executor) {
     List<Long> late = new ArrayList<>(0);
     pending.forEach((id, each) -> {
       if (each.deadlineNanos() - nowNanos <= 0) {
@@ -282,11 +282,17 @@ public final class PendingProposals {
       return;
     }
     Set<Long> neverSubmitted = untouched.get();
+    List<Runnable> responses = new ArrayList<>();
     for (long id : late) {
       EtcdError error =
           neverSubmitted.contains(id) ? EtcdError.DEADLINE_EXCEEDED : EtcdError.TIMEOUT;
-      failUnapplied(id, error.exception());
+      failed.increment();
+      Completion<CommandResponse> completion = take(id);
+      if (completion != null) {
+        responses.add(() -> completion.failed(error.exception()));
+      }
     }
+    ResponseTasks.submit(responses, TASK_WRITES_MAX, executor, Runnable::run);
   }
 
   /** Fails all proposals, because the member stops. */

@@ -1,7 +1,6 @@
 package io.quorate.node.request;
 
 import io.quorate.base.EtcdError;
-import io.quorate.base.EtcdException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -170,16 +169,17 @@ public final class PendingReads {
         reads, TASK_READS_MAX, executor, read -> read.completion().done(ReadConfirmed.CONFIRMED));
   }
 
-  /** Fails the reads whose time is over. */
+  /** Fails the reads whose time is over, on the executor, since they may be many. */
   public void expire(long nowNanos) {
+    List<Read> late = new ArrayList<>(0);
     Batch batch = asked;
     if (batch != null) {
-      List<Read> kept = refuseOld(batch, nowNanos);
+      List<Read> kept = withoutLate(batch, nowNanos, late);
       asked = kept.isEmpty() ? null : new Batch(batch.context(), kept, 0);
     }
     for (int left = confirmed.size(); left > 0; left--) {
       Batch each = confirmed.remove();
-      List<Read> kept = refuseOld(each, nowNanos);
+      List<Read> kept = withoutLate(each, nowNanos, late);
       if (!kept.isEmpty()) {
         confirmed.add(new Batch(each.context(), kept, each.index()));
       }
@@ -189,22 +189,21 @@ public final class PendingReads {
         read = queued.peek()) {
       queued.poll();
       slow.increment();
-      refuse(read, EtcdError.TIMEOUT.exception());
+      late.add(read);
     }
+    waiting.addAndGet(-late.size());
+    ResponseTasks.submit(
+        late,
+        TASK_READS_MAX,
+        executor,
+        read -> read.completion().failed(EtcdError.TIMEOUT.exception()));
   }
 
-  private List<Read> refuseOld(Batch batch, long nowNanos) {
+  /** Adds the reads of {@code batch} whose time is over to {@code late}; returns the others. */
+  private List<Read> withoutLate(Batch batch, long nowNanos, List<Read> late) {
     List<Read> kept = new ArrayList<>();
-    boolean late = false;
-    for (Read read : batch.reads()) {
-      if (read.deadlineNanos() - nowNanos > 0) {
-        kept.add(read);
-      } else {
-        late = true;
-        refuse(read, EtcdError.TIMEOUT.exception());
-      }
-    }
-    if (late) {
+    batch.reads().forEach(read -> (read.deadlineNanos() - nowNanos > 0 ? kept : late).add(read));
+    if (kept.size() < batch.reads().size()) {
       slow.increment();
     }
     return kept;
@@ -221,11 +220,7 @@ public final class PendingReads {
     for (Read read = queued.poll(); read != null; read = queued.poll()) {
       all.add(read);
     }
-    all.forEach(read -> refuse(read, EtcdError.STOPPED.exception()));
-  }
-
-  private void refuse(Read read, EtcdException refusal) {
-    waiting.decrementAndGet();
-    read.completion().failed(refusal);
+    waiting.addAndGet(-all.size());
+    all.forEach(read -> read.completion().failed(EtcdError.STOPPED.exception()));
   }
 }

@@ -50,6 +50,11 @@ import scala.concurrent.CanAwait;
  * <p>Both counts suit short tasks. So that slow ones do not delay heartbeats, a worker that has
  * been busy for a {@linkplain #SLICE_NANOS time slice} acts as if it had reached them.
  *
+ * <p>A task is <i>slow</i> once it has run for a time slice, as in a cold JVM that is short of CPU
+ * time. The urgent tasks that it has submitted then go to any worker that looks for work, and
+ * {@link #rescue} wakes one. While slow tasks occupy all regular workers, the spare ones run only
+ * urgent tasks and polls. So clients wait, and the tasks of Raft always find a thread.
+ *
  * <p>All methods are thread-safe.
  */
 @SuppressWarnings("ReferenceEquality") // The same instance, not an equal one.
@@ -169,7 +174,39 @@ public final class RelayPool extends AbstractExecutorService {
    * with the pool.
    */
   public ExecutorService urgent() {
-    return new View(task -> execute(task, urgent));
+    return new View(this::executeUrgent);
+  }
+
+  private void executeUrgent(Runnable task) {
+    long now = nanoTime.getAsLong();
+    Worker worker = worker();
+    if (worker == null || worker.inLongTask) {
+      execute(task, urgent);
+    } else if (worker.isSlow(now)) {
+      put(task, urgent);
+      wakeFor(urgent);
+    } else {
+      execute(timely.track(task, now + SLICE_NANOS), urgent);
+    }
+  }
+
+  /** Wakes a worker for what waits behind slow tasks. Call it as often as heartbeats are due. */
+  void rescue() {
+    long now = nanoTime.getAsLong();
+    timely.promoteOverdue(now, urgent);
+    if (!pollTasks.isEmpty() && isBehind(now)) {
+      wakeOne();
+    }
+    wakeForAny();
+  }
+
+  /** If so, a worker will look at the queues when its slow task ends. */
+  private boolean isBehind(long nowNanos) {
+    int slow = 0;
+    for (Worker worker : workers) {
+      slow += worker.isSlow(nowNanos) ? 1 : 0;
+    }
+    return slow >= awakeMax;
   }
 
   /**
@@ -304,6 +341,10 @@ public final class RelayPool extends AbstractExecutorService {
     private @Nullable Runnable runNext;
     private Queue<Runnable> runNextQueue = queue;
     private boolean inLongTask;
+    // Whether it runs a task that is not a poll, and has not announced that it takes long.
+    private volatile boolean isWorking;
+    private volatile long taskStartNanos;
+    private boolean isPolling;
     private int handoffs;
     private int tasks;
     private long sliceStartNanos = nanoTime.getAsLong();
@@ -315,6 +356,10 @@ public final class RelayPool extends AbstractExecutorService {
 
     boolean isOf(RelayPool pool) {
       return RelayPool.this == pool;
+    }
+
+    boolean isSlow(long nowNanos) {
+      return isWorking && nowNanos - taskStartNanos >= SLICE_NANOS;
     }
 
     @Override
@@ -341,12 +386,15 @@ public final class RelayPool extends AbstractExecutorService {
       }
       requeueRunNext();
       inLongTask = true;
+      isWorking = false;
       blocked.incrementAndGet();
       wakeForAny();
       try {
         return work.get();
       } finally {
         inLongTask = false;
+        taskStartNanos = nanoTime.getAsLong();
+        isWorking = !isPolling;
         blocked.decrementAndGet();
       }
     }
@@ -372,7 +420,9 @@ public final class RelayPool extends AbstractExecutorService {
         boolean wasShutDown = shutdown;
         Runnable task = take();
         if (task != null) {
+          isWorking = !isPolling;
           perform(task);
+          isWorking = false;
         } else if (wasShutDown) {
           return;
         } else {
@@ -388,7 +438,14 @@ public final class RelayPool extends AbstractExecutorService {
 
     private @Nullable Runnable take() {
       long now = nanoTime.getAsLong();
+      taskStartNanos = now;
+      isPolling = false;
       timely.promoteOverdue(now, urgent);
+      if (awake() > awakeMax && isBehind(now)) {
+        requeueRunNext();
+        Runnable task = urgent.poll();
+        return task != null ? task : poll();
+      }
       Runnable submitted = runNext;
       boolean isUrgentNext = submitted != null && runNextQueue == urgent;
       if (!isUrgentNext && now - sliceStartNanos >= SLICE_NANOS) {
@@ -425,7 +482,7 @@ public final class RelayPool extends AbstractExecutorService {
       tasks++;
       if (tasks >= TASKS_BETWEEN_POLLS) {
         tasks = 0;
-        Runnable poll = pollTasks.poll();
+        Runnable poll = poll();
         if (poll != null) {
           // The poll may take long, and a waiting task may rely on this worker.
           wakeForAny();
@@ -439,7 +496,13 @@ public final class RelayPool extends AbstractExecutorService {
       if (task == null) {
         task = pollUrgentFairly();
       }
-      return task != null ? task : pollTasks.poll();
+      return task != null ? task : poll();
+    }
+
+    private @Nullable Runnable poll() {
+      Runnable poll = pollTasks.poll();
+      isPolling = poll != null;
+      return poll;
     }
 
     /** An urgent task, unless the last task was urgent. */
@@ -459,13 +522,19 @@ public final class RelayPool extends AbstractExecutorService {
       }
     }
 
+    private boolean hasWork() {
+      return !urgent.isEmpty()
+          || !pollTasks.isEmpty()
+          || (!queue.isEmpty() && !isBehind(nanoTime.getAsLong()));
+    }
+
     /**
      * Sleeps until woken. A task submitted after the bit is set wakes this worker; one submitted
      * before is found by the second look at the queues.
      */
     private void sleep() {
       sleeping.getAndUpdate(set -> set | bit);
-      if (!isIdle() || shutdown) {
+      if (hasWork() || shutdown) {
         sleeping.getAndUpdate(set -> set & ~bit);
         return;
       }

@@ -2,14 +2,18 @@ package io.quorate.node.threads;
 
 import com.typesafe.config.Config;
 import io.quorate.platform.threads.Cores;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
+import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 import org.apache.pekko.dispatch.MonitorableThreadFactory;
+import scala.concurrent.ExecutionContext;
 
 /**
  * Makes a {@link RelayPool} the executor of a dispatcher. The dispatcher's section names this class
@@ -25,6 +29,9 @@ import org.apache.pekko.dispatch.MonitorableThreadFactory;
 public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
   /** The pools by actor system and dispatcher. */
   private static final Map<Key, RelayPool> POOLS = new ConcurrentHashMap<>();
+
+  /** That of heartbeats by default, so that both timers share their wake-ups. */
+  private static final Duration RESCUE_INTERVAL = Duration.ofMillis(100);
 
   private record Key(DispatcherPrerequisites system, String id) {}
 
@@ -60,13 +67,25 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
             Math.max(scaled, settings.getInt("parallelism-min")),
             settings.getInt("parallelism-max"));
     Key key = new Key(system, id);
+    Runnable rescue = () -> Optional.ofNullable(POOLS.get(key)).ifPresent(RelayPool::rescue);
+    Cancellable timer =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                RESCUE_INTERVAL,
+                RESCUE_INTERVAL,
+                rescue,
+                ExecutionContext.fromExecutor(Runnable::run));
     RelayPool pool =
         new RelayPool(
             workers + settings.getInt("pollers"),
             settings.getInt("spare"),
             threads,
             System::nanoTime,
-            () -> POOLS.remove(key));
+            () -> {
+              timer.cancel();
+              POOLS.remove(key);
+            });
     POOLS.put(key, pool);
     return pool;
   }

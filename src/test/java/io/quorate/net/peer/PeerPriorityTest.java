@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.core.raft.Message;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.ActorSystem;
@@ -36,6 +37,30 @@ class PeerPriorityTest {
         a.links.send(heartbeat);
         await().until(() -> b.messages.contains(heartbeat));
         assertThat(started).hasValueLessThan(CLIENT_TASKS);
+      } finally {
+        isOver = true;
+      }
+    }
+  }
+
+  /** As a connection does that has woken Raft, and goes on to read a burst of requests. */
+  @Test
+  void aHeartbeatAndRaftDoNotWaitForTheEndOfSlowTasks() {
+    Executor raft = system.dispatchers().lookup("quorate.node.group-dispatcher");
+    try (TestPeer a = new TestPeer(system, TestPeer.CLUSTER, 1, 0, TestPeer.PATIENT);
+        TestPeer b = new TestPeer(system, TestPeer.CLUSTER, 2, 0, TestPeer.PATIENT)) {
+      a.connect(b);
+      Message heartbeat = PeerFixture.heartbeat(1, 2, 1);
+      system
+          .dispatcher()
+          .execute(() -> {
+            raft.execute(() -> a.links.send(heartbeat));
+            while (!isOver) {
+              LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+            }
+          });
+      try {
+        await().until(() -> b.messages.contains(heartbeat));
       } finally {
         isOver = true;
       }

@@ -96,12 +96,12 @@ class PendingProposalsTest {
     long start = Long.MAX_VALUE - 500;
     RecordedCompletion<CommandResponse> old = add(1, start);
     RecordedCompletion<CommandResponse> young = add(2, start + 600);
-    proposals.expire(start + TIMEOUT_NANOS - 1, () -> Set.of());
+    proposals.expire(start + TIMEOUT_NANOS - 1, () -> Set.of(), Runnable::run);
     assertThat(old.isOpen()).isTrue();
-    proposals.expire(start + TIMEOUT_NANOS, () -> Set.of(2L));
+    proposals.expire(start + TIMEOUT_NANOS, () -> Set.of(2L), Runnable::run);
     assertThat(old.refusals()).containsExactly(EtcdError.TIMEOUT.exception().text());
     assertThat(young.isOpen()).isTrue();
-    proposals.expire(start + 600 + TIMEOUT_NANOS, () -> Set.of(2L));
+    proposals.expire(start + 600 + TIMEOUT_NANOS, () -> Set.of(2L), Runnable::run);
     assertThat(young.refusals()).containsExactly(EtcdError.DEADLINE_EXCEEDED.exception().text());
   }
 
@@ -127,7 +127,7 @@ class PendingProposalsTest {
     proposals.done(5, new CommandResponse.Done(1));
     assertThat(proposals.add(proposal(0, BYTES), late, PairMeter.UNLIMITED, holder, 0)).isTrue();
     assertThat(proposals.add(proposal(-1, BYTES), late, PairMeter.UNLIMITED, holder, 0)).isFalse();
-    proposals.expire(TIMEOUT_NANOS, () -> Set.of());
+    proposals.expire(TIMEOUT_NANOS, () -> Set.of(), Runnable::run);
     for (long id = 1; id <= PendingProposals.PENDING_MAX; id++) {
       assertThat(
               proposals.add(
@@ -140,7 +140,7 @@ class PendingProposalsTest {
   void aProposalHoldsHeapUntilItEnds() {
     proposals.add(proposal(1, 1 << 20), new RecordedCompletion<>(), PairMeter.UNLIMITED, holder, 0);
     assertThat(holder.bytes(HeapUse.PROPOSALS)).isBetween(2L << 20, 3L << 20);
-    proposals.expire(TIMEOUT_NANOS, () -> Set.of());
+    proposals.expire(TIMEOUT_NANOS, () -> Set.of(), Runnable::run);
     assertThat(holder.bytes(HeapUse.PROPOSALS)).isZero();
   }
 

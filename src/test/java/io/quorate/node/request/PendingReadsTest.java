@@ -149,10 +149,14 @@ class PendingReadsTest {
     RecordedCompletion<ReadConfirmed> fresh = add(200);
     RecordedCompletion<ReadConfirmed> young = add(300);
     queue.expire(TIMEOUT_NANOS - 1);
+    runTasks();
     assertThat(List.of(confirmed, asked, fresh, young)).allMatch(RecordedCompletion::isOpen);
     queue.expire(TIMEOUT_NANOS);
+    assertThat(confirmed.isOpen()).as("Raft's thread sends no response").isTrue();
+    runTasks();
     assertThat(isRefused(confirmed, EtcdError.TIMEOUT)).isTrue();
     queue.expire(TIMEOUT_NANOS + 200);
+    runTasks();
     assertThat(isRefused(asked, EtcdError.TIMEOUT)).isTrue();
     assertThat(isRefused(fresh, EtcdError.TIMEOUT)).isTrue();
     assertThat(young.isOpen()).isTrue();
@@ -172,6 +176,7 @@ class PendingReadsTest {
     RecordedCompletion<ReadConfirmed> young = add(500);
     long round = queue.nextBatch();
     queue.expire(TIMEOUT_NANOS);
+    runTasks();
     assertThat(isRefused(old, EtcdError.TIMEOUT)).isTrue();
     assertThat(queue.unanswered()).isEqualTo(round);
     queue.confirmed(round, 1, 1);

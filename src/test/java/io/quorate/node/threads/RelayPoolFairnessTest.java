@@ -3,6 +3,7 @@ package io.quorate.node.threads;
 import static io.quorate.testkit.Waits.awaitLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,6 +71,55 @@ class RelayPoolFairnessTest extends RelayPoolFixture {
               return get(urgent);
             });
     assertThat(one).isEqualTo(1);
+  }
+
+  @Test
+  void urgentTaskAndPollLeaveATaskThatHasBecomeSlow() {
+    RelayPool pool = quietPool(2, 0);
+    CompletableFuture<Integer> urgent = new CompletableFuture<>();
+    CompletableFuture<Integer> polled = new CompletableFuture<>();
+    Supplier<Integer> slow =
+        () -> {
+          pool.urgent().execute(() -> urgent.complete(1));
+          pool.poller().execute(() -> polled.complete(2));
+          clock.addAndGet(RelayPool.SLICE_NANOS);
+          pool.rescue();
+          return get(urgent) + get(polled);
+        };
+    assertThat(within(pool, slow)).isEqualTo(3);
+  }
+
+  @Test
+  void slowTaskDoesNotKeepAnUrgentOne() {
+    RelayPool pool = quietPool(1, 1);
+    CompletableFuture<Integer> urgent = new CompletableFuture<>();
+    Supplier<Integer> slow =
+        () -> {
+          clock.addAndGet(RelayPool.SLICE_NANOS);
+          pool.urgent().execute(() -> urgent.complete(1));
+          return get(urgent);
+        };
+    assertThat(within(pool, slow)).isEqualTo(1);
+  }
+
+  @Test
+  void spareWorkerStaysFreeForUrgentTasksAndPollsWhileTheOthersAreSlow() {
+    RelayPool pool = quietPool(1, 1);
+    ConcurrentLinkedQueue<String> order = new ConcurrentLinkedQueue<>();
+    CompletableFuture<Boolean> polled = new CompletableFuture<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    pool.execute(() -> {
+      pool.execute(() -> {});
+      pool.execute(() -> done.complete(order.add("client")));
+      pool.poller().execute(() -> polled.complete(order.add("poll")));
+      clock.addAndGet(RelayPool.SLICE_NANOS);
+      pool.rescue();
+      get(polled);
+      await().until(() -> pool.awake() == 1);
+      order.add("slow");
+    });
+    get(done);
+    assertThat(order).containsExactly("poll", "slow", "client");
   }
 
   @Test
