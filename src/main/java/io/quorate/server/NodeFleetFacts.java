@@ -10,6 +10,7 @@ import io.quorate.node.fleet.Fleet;
 import io.quorate.node.fleet.FleetFacts;
 import io.quorate.node.fleet.FleetMemberStatus;
 import io.quorate.node.raft.RaftStatus;
+import io.quorate.node.threads.RequestPressure;
 import io.quorate.server.config.ServerConfig;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -18,7 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /** Gives a {@link Fleet} the state of its {@link Node}. Thread-safe. */
-record NodeFleetFacts(Node node, String name) implements FleetFacts {
+record NodeFleetFacts(Node node, String name, RequestPressure pressure) implements FleetFacts {
+  NodeFleetFacts(Node node, String name) {
+    this(node, name, new RequestPressure(node::requestCount));
+  }
+
   /**
    * Where the fleet listens: at the host of the first peer URL, since etcd has no flag for a fleet.
    * A Unix domain socket has no host, and so no fleet.
@@ -64,6 +69,11 @@ record NodeFleetFacts(Node node, String name) implements FleetFacts {
   @Override
   public boolean isConnected(long member) {
     return node.cluster().isReachable(member);
+  }
+
+  @Override
+  public boolean isBusy() {
+    return pressure.getAsBoolean();
   }
 
   @Override

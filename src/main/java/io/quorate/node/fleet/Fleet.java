@@ -72,6 +72,7 @@ public final class Fleet {
   private @Nullable ScheduledExecutorService thread;
   private volatile @Nullable ActorSystem<Void> system;
   private volatile boolean stopped;
+  private int busyChecks;
 
   /**
    * Creates a fleet without starting it. A fixed port is announced at once, so that others know it
@@ -177,7 +178,8 @@ public final class Fleet {
   }
 
   private void check() {
-    if (facts.members().size() < 2) {
+    if (facts.members().size() < 2
+        || (facts.isBusy() && ++busyChecks <= FleetTiming.BUSY_CHECKS_MAX)) {
       scheduleCheck(timing.checkInterval());
     } else {
       open();

@@ -27,6 +27,9 @@ public interface FleetFacts {
   /** Whether Raft has a connection to another {@code member}. */
   boolean isConnected(long member);
 
+  /** Whether requests need the processors. Call it every few seconds. For one thread. */
+  boolean isBusy();
+
   /** The status of this member. */
   FleetMemberStatus status();
 

@@ -16,6 +16,9 @@ import java.util.Map;
 record FleetTiming(Duration reportInterval) {
   static final FleetTiming DEFAULT = new FleetTiming(Duration.ofSeconds(5));
 
+  /** The most checks for which a busy member defers the start, which takes seconds of CPU time. */
+  static final int BUSY_CHECKS_MAX = 96;
+
   /** The delay between the member being ready and the start of its fleet: clients come first. */
   Duration startDelay() {
     return reportInterval;

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A Raft group whose state a test sets. */
 final class FakeRaftGroup {
@@ -16,7 +17,9 @@ final class FakeRaftGroup {
   final List<Long> removed = new CopyOnWriteArrayList<>();
   final Map<Long, Integer> announced = new ConcurrentHashMap<>();
   final List<Long> disconnected = new CopyOnWriteArrayList<>();
+  final AtomicInteger busyChecks = new AtomicInteger();
   volatile long leader;
+  volatile boolean isBusy;
 
   /** Adds a member whose peer port and the next port are free. */
   ClusterMember add(long id) throws IOException {
@@ -68,6 +71,12 @@ final class FakeRaftGroup {
       @Override
       public boolean isConnected(long member) {
         return !disconnected.contains(member);
+      }
+
+      @Override
+      public boolean isBusy() {
+        busyChecks.incrementAndGet();
+        return isBusy;
       }
 
       @Override

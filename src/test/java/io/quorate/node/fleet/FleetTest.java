@@ -80,6 +80,16 @@ class FleetTest {
   }
 
   @Test
+  void startsLateOnABusyMember() throws IOException {
+    group.isBusy = true;
+    group.add(1);
+    group.add(2);
+    start(1, Optional.empty());
+    await().until(() -> fleets.get(1L).view().running());
+    assertThat(group.busyChecks).hasValue(FleetTiming.BUSY_CHECKS_MAX + 1);
+  }
+
+  @Test
   void repeatsAnUnchangedReportRarely() throws IOException {
     bootstrap(2);
     awaitTogether(1, 2);

@@ -53,13 +53,15 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env = Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString());
     String conf = "-Dquorate.conf=" + home.toRealPath() + "/conf";
     assertThat(flags(env, "serve"))
-        .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
+        .filteredOn(flag ->
+            !flag.matches("-XX:(Tier|.UnlockDiagnostic|.*Compile|.*HugePages|ParallelGC).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=25", "-Xmx2g", "-XX:+UseZGC", conf);
     assertThat(flags(env, "utl")).containsExactly("-Dutl", conf, "-cp");
     Map<String, String> overriding =
         Map.of("QUORATE_JAVA", temp + "/jdk", "QUORATE_HEAP", "256m", "QUORATE_GC", "G1GC");
     assertThat(flags(overriding, "serve"))
-        .filteredOn(flag -> !flag.matches("-XX:(Tier4|.*Compile|.*HugePages|ParallelGC).*"))
+        .filteredOn(flag ->
+            !flag.matches("-XX:(Tier|.UnlockDiagnostic|.*Compile|.*HugePages|ParallelGC).*"))
         .containsExactly("-Dboth=a b *", "-Dsince=25", "-Xmx256m", "-XX:+UseG1GC", conf);
   }
 
@@ -70,7 +72,7 @@ class LauncherSettingsTest extends LauncherTree {
     Map<String, String> env =
         Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString(), "QUORATE_HEAP", heap);
     assertThat(flags(env, "serve"))
-        .filteredOn(flag -> !flag.startsWith("-XX:CompileCommand="))
+        .filteredOn(flag -> !flag.matches("-XX:(Tier|.UnlockDiagnostic).*"))
         .startsWith(
             "-XX:+UnlockExperimentalVMOptions",
             "-XX:GCTimeRatio=" + ratio,
@@ -217,22 +219,20 @@ class LauncherSettingsTest extends LauncherTree {
   }
 
   @ParameterizedTest
-  @CsvSource({"50000, 50000, true", "100000, 400, false", "max, 400, false"})
-  void belowOneCoreOnlyVeryHotMethodsReachC2(String quota, int calls, boolean delaysTrainedMethods)
+  @CsvSource({"50000, 17, true", "100000, 14, false", "max, 14, false"})
+  void belowOneCoreOnlyVeryHotMethodsReachC2(String quota, int callsLog, boolean raisesThresholds)
       throws Exception {
-    String flag = "-XX:Tier4InvocationThreshold=";
+    String flag = "-XX:Tier2InvokeNotifyFreqLog=";
     List<String> flags =
         flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n"));
-    assertThat(flags).filteredOn(each -> each.startsWith(flag)).last().isEqualTo(flag + calls);
-    assertThat(flags.contains("-XX:Tier2InvokeNotifyFreqLog=17")).isEqualTo(delaysTrainedMethods);
-    assertThat(flags.contains("-XX:CompileCommand=CompileThresholdScaling,java.*::*,16.0"))
-        .isNotEqualTo(delaysTrainedMethods);
+    assertThat(flags).filteredOn(each -> each.startsWith(flag)).last().isEqualTo(flag + callsLog);
+    assertThat(flags.contains("-XX:Tier4InvocationThreshold=50000")).isEqualTo(raisesThresholds);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"50000", "max"})
   void thresholdsInTheOptionsFileWin(String quota) throws Exception {
-    String flag = "-XX:Tier4InvocationThreshold=";
+    String flag = "-XX:Tier2InvokeNotifyFreqLog=";
     Files.writeString(home.resolve("conf/jvm.options"), "[serve]\n" + flag + "7\n");
     assertThat(flagsIn("0::/a.slice/q.service", Map.of("a.slice/cpu.max", quota + " 100000\n")))
         .filteredOn(each -> each.startsWith(flag))
@@ -276,12 +276,6 @@ class LauncherSettingsTest extends LauncherTree {
     makeJar();
     assertThat(flags(Map.of("QUORATE_JAVA", jdk("jdk", "25.0.3").toString()), verb))
         .contains("-Dquorate.launcher=" + launcher.toRealPath());
-  }
-
-  @Test
-  void scalingInTheOptionsFileReplacesTheDelayOfCompilation() throws Exception {
-    assertThat(flagsWith("-XX:CompileThresholdScaling=1"))
-        .noneMatch(flag -> flag.startsWith("-XX:CompileCommand"));
   }
 
   @Test
