@@ -67,15 +67,7 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
             Math.max(scaled, settings.getInt("parallelism-min")),
             settings.getInt("parallelism-max"));
     Key key = new Key(system, id);
-    Runnable rescue = () -> Optional.ofNullable(POOLS.get(key)).ifPresent(RelayPool::rescue);
-    Cancellable timer =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                RESCUE_INTERVAL,
-                RESCUE_INTERVAL,
-                rescue,
-                ExecutionContext.fromExecutor(Runnable::run));
+    Cancellable timer = scheduleRescue(key);
     RelayPool pool =
         new RelayPool(
             workers + settings.getInt("pollers"),
@@ -88,6 +80,22 @@ public final class RelayPoolConfigurator extends ExecutorServiceConfigurator {
             });
     POOLS.put(key, pool);
     return pool;
+  }
+
+  private Cancellable scheduleRescue(Key key) {
+    Runnable rescue = () -> Optional.ofNullable(POOLS.get(key)).ifPresent(RelayPool::rescue);
+    try {
+      return system
+          .scheduler()
+          .scheduleWithFixedDelay(
+              RESCUE_INTERVAL,
+              RESCUE_INTERVAL,
+              rescue,
+              ExecutionContext.fromExecutor(Runnable::run));
+    } catch (IllegalStateException terminated) {
+      // Pekko creates a short-lived pool for a task that arrives after the end of its system.
+      return Cancellable.alreadyCancelled();
+    }
   }
 
   private ExecutorService view(String id) {

@@ -67,6 +67,15 @@ class PeerPriorityTest {
     }
   }
 
+  @Test
+  void aTaskStillRunsAfterTheEndOfTheSystem() {
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+    AtomicInteger ran = new AtomicInteger();
+    system.dispatcher().execute(ran::incrementAndGet);
+    await().until(() -> ran.get() == 1);
+  }
+
   private void serveClient(AtomicInteger started) {
     started.incrementAndGet();
     if (!isOver) {
