@@ -10,18 +10,19 @@ import io.quorate.node.fleet.Fleet;
 import io.quorate.node.fleet.FleetFacts;
 import io.quorate.node.fleet.FleetMemberStatus;
 import io.quorate.node.raft.RaftStatus;
-import io.quorate.node.threads.RequestPressure;
+import io.quorate.node.threads.RecentRequests;
 import io.quorate.server.config.ServerConfig;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Gives a {@link Fleet} the state of its {@link Node}. Thread-safe. */
-record NodeFleetFacts(Node node, String name, RequestPressure pressure) implements FleetFacts {
+record NodeFleetFacts(Node node, String name, BooleanSupplier pressure) implements FleetFacts {
   NodeFleetFacts(Node node, String name) {
-    this(node, name, new RequestPressure(node::requestCount));
+    this(node, name, RecentRequests.needProcessors(node::requestCount));
   }
 
   /**

@@ -335,10 +335,12 @@ public final class StoreView {
      */
     @Nullable RevisionRow versionAt(Bytes key, long revision) {
       RevisionRow update = revision == target ? first.get(key) : null;
-      Revision link = update == null || update.kv().version() < 2 ? null : update.previous();
+      if (update == null || update.kv().version() < 2) {
+        return null;
+      }
+      Revision link = update.previous();
       RevisionRow row = link == null || link.main() > target ? null : at(link);
-      return update != null
-              && row != null
+      return row != null
               && row.key().equals(key)
               && row.kv().createRevision() == update.kv().createRevision()
               && row.kv().version() == update.kv().version() - 1

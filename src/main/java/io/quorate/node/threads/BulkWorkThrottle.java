@@ -62,7 +62,7 @@ public final class BulkWorkThrottle {
    * A throttle of work that needs a processor, with the timer of {@code threads}. While processors
    * are busy, it gets half of one.
    *
-   * @param requests a number that changes with each request that the member serves
+   * @param requests a number that grows with each request that the member serves
    */
   public static BulkWorkThrottle ofProcessor(LongSupplier requests, MemberThreads threads) {
     return of(
@@ -89,7 +89,7 @@ public final class BulkWorkThrottle {
       LongSupplier nanoTime,
       LongSupplier requests,
       MemberThreads threads) {
-    RecentRequests serving = new RecentRequests(requests, threads.clock()::nanoTime);
+    RecentRequests serving = new RecentRequests(requests, 0, threads.clock()::nanoTime);
     return new BulkWorkThrottle(
         () -> serving.getAsBoolean() ? pauseFactor.getAsInt() : 0,
         grace,

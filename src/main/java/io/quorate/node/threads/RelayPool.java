@@ -35,8 +35,8 @@ import scala.concurrent.CanAwait;
  *
  * <p>A task that blocks announces it by {@link scala.concurrent.BlockContext}, a long one by {@link
  * #runLongTask}. The tasks that it has submitted then go to other workers, and one of these is
- * woken if there is work. The pool needs a worker for each such task, one for the poller, and one
- * more.
+ * woken if there is work. The pool needs a spare worker for each such task, and more for urgent
+ * tasks and polls.
  *
  * <p>Other tasks start in the order of their submission. A worker runs at most {@value #RELAYS_MAX}
  * submitted tasks in a row while others wait. Tasks of {@link #urgent} alternate with all others,
@@ -170,8 +170,8 @@ public final class RelayPool extends AbstractExecutorService {
   }
 
   /**
-   * An executor whose tasks run in this pool and wait for at most one other task. It shuts down
-   * with the pool.
+   * An executor whose tasks run in this pool and wait for at most one other task, unless that is
+   * slow. It shuts down with the pool.
    */
   public ExecutorService urgent() {
     return new View(this::executeUrgent);
