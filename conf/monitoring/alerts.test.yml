@@ -282,6 +282,32 @@ tests:
           - labels: '{alertname="QuorateQuotaNearlyFull", severity="warning", job="quorate-etcd-a"}'
             value: 1
 
+  - name: a flood is announced within a week of its closing, once for its cluster
+    interval: 1m
+    input_series:
+      - series: quorate_flood_closes_in_seconds{job="quorate-etcd-a", instance="m1", resource="events"}
+        values: 700000x4 600x4 stale
+      - series: quorate_flood_closes_in_seconds{job="quorate-etcd-a", instance="m2", resource="events"}
+        values: 700000x4 660x4 stale
+      - series: quorate_flood_closed{job="quorate-etcd-a", instance="m1", resource="events"}
+        values: 0x9 1x5
+      - series: quorate_flood_closed{job="quorate-etcd-a", instance="m2", resource="events"}
+        values: 0x15
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 8m
+        exp_samples:
+          - labels: '{alertname="QuorateResourceGrowing", severity="warning", job="quorate-etcd-a"}'
+            value: 1
+      - expr: *firing
+        eval_time: 12m
+        exp_samples:
+          - labels: '{alertname="QuorateResourceClosed", severity="critical", job="quorate-etcd-a"}'
+            value: 1
+
   - name: an alarm fires once for its cluster
     interval: 1m
     input_series:

@@ -132,6 +132,30 @@ groups:
           summary: Cluster {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota.
           runbook: docs/operate/runbook.md#quoratequotanearlyfull
 
+      - alert: QuorateResourceGrowing
+        expr: |
+          min by (namespace, job, resource) (
+            quorate_flood_closes_in_seconds{job=~"quorate-etcd.*"}
+          ) < 7 * 24 * 3600
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Cluster {{ $labels.job }} will refuse new {{ $labels.resource }} in about
+            {{ $value | humanizeDuration }}, when they have filled its quota.
+          runbook: docs/operate/runbook.md#quorateresourcegrowing
+
+      - alert: QuorateResourceClosed
+        expr: |
+          max by (namespace, job, resource) (quorate_flood_closed{job=~"quorate-etcd.*"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Cluster {{ $labels.job }} refuses new {{ $labels.resource }}, which have filled its quota.
+          runbook: docs/operate/runbook.md#quorateresourceclosed
+
       - alert: QuorateQuotaFull
         expr: |
           group by (namespace, job) (

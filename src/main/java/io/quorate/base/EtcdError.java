@@ -149,8 +149,14 @@ public enum EtcdError {
     return text;
   }
 
-  /** The error with {@code text}, if there is one; a client receives no other identifier. */
+  /**
+   * The error with {@code text}, if there is one; a client receives no other identifier. The text
+   * of {@link #NO_SPACE} may go on to name the cause.
+   */
   public static Optional<EtcdError> ofText(String text) {
+    if (text.startsWith(NO_SPACE.text)) {
+      return Optional.of(NO_SPACE);
+    }
     return Arrays.stream(values()).filter(error -> error.text.equals(text)).findFirst();
   }
 

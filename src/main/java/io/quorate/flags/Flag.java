@@ -41,6 +41,11 @@ public enum Flag {
       "0",
       "store size above which writes are rejected; 0 means 2 GiB, and a negative value disables\n"
           + "the quota"),
+  FLOOD_PROTECTION(
+      QUORATE_ONLY,
+      BOOL,
+      "true",
+      "at the quota, refuse only new objects of the Kubernetes resource that has filled it"),
   UNDO_RETENTION(
       QUORATE_ONLY, DURATION, "24h", "how long to keep compacted revisions for undo; 0 keeps none"),
   UNDO_MAX_BYTES(

@@ -12,6 +12,7 @@ import io.quorate.node.raft.LogSettlement;
 import io.quorate.node.raft.MemberState;
 import io.quorate.node.raft.RaftRequests;
 import io.quorate.node.request.ProposalObserver;
+import io.quorate.node.space.SpaceQuota;
 import io.quorate.node.space.UsageScanner;
 import io.quorate.node.store.StoreReader;
 import io.quorate.node.threads.FairExecutor;
@@ -168,6 +169,7 @@ public final class Node implements MemberFacts {
         parts.cluster.peerMetrics(),
         parts.corruption,
         parts.undo::writeTo,
+        parts.quota,
         new SettingsMetrics(parts.settings, parts.diskSpace));
   }
 
@@ -280,9 +282,9 @@ public final class Node implements MemberFacts {
     return new LogSettlement(requests(), parts.state, threads()).whenSettled();
   }
 
-  /** Whether {@code bytes} more fit into the space quota. */
-  public boolean hasRoomFor(long bytes) {
-    return quotaBytes() < 0 || parts.state.summary().countedBytes() + bytes < quotaBytes();
+  /** Decides which writes fit into the space quota. */
+  public SpaceQuota quota() {
+    return parts.quota;
   }
 
   /**

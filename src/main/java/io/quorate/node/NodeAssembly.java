@@ -47,6 +47,7 @@ import io.quorate.node.snapshot.SnapshotStore;
 import io.quorate.node.space.AutoCompactor;
 import io.quorate.node.space.NoSpaceAlarmActor;
 import io.quorate.node.space.NoSpaceReport;
+import io.quorate.node.space.SpaceQuota;
 import io.quorate.node.space.UsageScanner;
 import io.quorate.node.store.Checkpointer;
 import io.quorate.node.store.CompactionHold;
@@ -117,6 +118,7 @@ final class NodeAssembly {
   final Readiness readiness;
   final StoreMaintenance maintenance;
   final UsageScanner usage;
+  final SpaceQuota quota;
   final UndoHistory undo;
   final NoSpaceAlarmCluster alarmCluster;
   final LeasePort leasePort;
@@ -176,9 +178,8 @@ final class NodeAssembly {
     readiness = new Readiness(state, corruption, diskSpace, settings.membership().readReplica());
     maintenance = new StoreMaintenance(this, listeners.defragmented());
     usage = new UsageScanner(reader, threads.readerPool(), clock::nanoTime);
-    long quota = settings.space().quotaBytes();
-    pacer =
-        new CompactionPacer(clock, this::requestCount, disk::diskBytes, quota, hashes::isAwaited);
+    quota = newQuota();
+    pacer = newPacer();
     undo =
         new UndoHistory(
             settings, disk, diskSpace, threads, cluster.capabilities()::unixSeconds, pacer);
@@ -237,6 +238,22 @@ final class NodeAssembly {
 
   private Executor shortReaders() {
     return threads.system().dispatchers().lookup(Dispatchers.shortReaders());
+  }
+
+  private SpaceQuota newQuota() {
+    NodeSettings.Space space = settings.space();
+    return new SpaceQuota(
+        space.quotaBytes(),
+        space.closesFloods(),
+        () -> state.summary().countedBytes(),
+        reader,
+        threads);
+  }
+
+  private CompactionPacer newPacer() {
+    long quotaBytes = settings.space().quotaBytes();
+    return new CompactionPacer(
+        clock, this::requestCount, disk::diskBytes, quotaBytes, hashes::isAwaited);
   }
 
   private KeyReads newKeyReads() {
@@ -470,6 +487,7 @@ final class NodeAssembly {
     VersionMonitor.logChange(before.versions(), next.versions());
     noSpaceReport.update(before, next);
     state.update(next);
+    quota.update();
     long step = NoSpaceAlarmActor.GROWTH_BYTES;
     if (next.countedBytes() / step > before.countedBytes() / step) {
       actors.noSpaceAlarm().tell(new NoSpaceAlarmActor.Grown());

@@ -32,7 +32,7 @@ final class NodePackages {
           Map.entry("lease", Set.of("request", "store")),
           Map.entry("watch", Set.of("store")),
           Map.entry("undo", Set.of("config", "threads", "store")),
-          Map.entry("space", Set.of("request", "store", "apply")),
+          Map.entry("space", Set.of("threads", "request", "store", "apply")),
           Map.entry("snapshot", Set.of("threads", "store", "raft")),
           Map.entry("members", Set.of("config", "threads", "request", "apply", "raft", "snapshot")),
           Map.entry("integrity", Set.of("config", "threads", "store", "apply", "raft", "members")));

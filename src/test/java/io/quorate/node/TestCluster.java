@@ -79,7 +79,8 @@ abstract class TestCluster {
             AutoCompaction.Policy.OFF,
             NodeSettings.CompactionPace.DEFAULT,
             undo,
-            compresses),
+            compresses,
+            true),
         peers,
         new NodeSettings.Elections(true, true, priorities.getOrDefault(id, 0L)),
         new NodeSettings.Membership(

@@ -124,6 +124,8 @@ final class Simulation {
       new SimErasures(cluster).run();
     } else if (workload == Workload.RECIPES) {
       new SimRecipes(cluster).run(seconds);
+    } else if (workload == Workload.FLOODS) {
+      new SimFloods(cluster).run();
     }
     cluster.heal();
     cluster.time.after(2 * VirtualTime.SECONDS, () -> holders.forEach(SimLeaseClient::stop));

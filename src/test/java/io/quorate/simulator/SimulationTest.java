@@ -33,7 +33,7 @@ class SimulationTest {
   private static final int RUNS_MAX = 300;
 
   /** The sum of the usual numbers of new seeds. */
-  private static final double USUAL_SEEDS = 600;
+  private static final double USUAL_SEEDS = 620;
 
   /** The listed seeds may miss this share of the faults, since the rarest take dozens of runs. */
   private static final double RARE_SHARE = 0.1;
@@ -77,7 +77,8 @@ class SimulationTest {
             "DISASTERS:3",
             "ROLLBACKS:3",
             "ERASURES:3",
-            "RECIPES:3");
+            "RECIPES:3",
+            "FLOODS:3");
   }
 
   @ParameterizedTest
@@ -121,7 +122,9 @@ class SimulationTest {
     "ROLLBACKS, 5, 10",
     "ERASURES, 3, 20",
     "ERASURES, 5, 10",
-    "RECIPES, 3, 60"
+    "RECIPES, 3, 60",
+    "FLOODS, 1, 5",
+    "FLOODS, 3, 15"
   })
   @Tag("simulation")
   @Timeout(value = 2, unit = TimeUnit.HOURS) // A full run has hundreds of seeds.
@@ -164,6 +167,7 @@ class SimulationTest {
       case ROLLBACKS -> EnumSet.range(SimFault.ROLLED_BACK_DISK, SimFault.OTHER_DIGEST);
       case ERASURES -> EnumSet.range(SimFault.COMPRESSED_VALUE, SimFault.INCOMPLETE_ERASURE);
       case RECIPES -> EnumSet.range(SimFault.LOST_RESPONSE, SimFault.DEAD_LETTER);
+      case FLOODS -> EnumSet.range(SimFault.CLOSED_RESOURCE, SimFault.RESTART_AFTER_A_CLEANUP);
     };
   }
 

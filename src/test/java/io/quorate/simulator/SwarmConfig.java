@@ -201,6 +201,11 @@ public final class SwarmConfig {
         Duration.ofNanos(checkpointNanos()));
   }
 
+  /** Negative for none. */
+  public long quotaBytes() {
+    return workload == Workload.FLOODS ? SimFloods.QUOTA_BYTES : -1;
+  }
+
   /** The time-out of a request. */
   public long requestNanos() {
     return 5 * VirtualTime.SECONDS + 2 * electionNanos();

@@ -19,13 +19,15 @@ public enum Workload {
   /** Defragmentations meet other features; see {@link SimErasures}. */
   ERASURES,
   /** Programs use the recipes of the Java client; see {@link SimRecipes}. */
-  RECIPES;
+  RECIPES,
+  /** A resource of Kubernetes fills the quota; see {@link SimFloods}. */
+  FLOODS;
 
   /** Whether the {@link SimNemesis} and the {@link SimOperator} run. */
   boolean hasNemesis() {
     return switch (this) {
       case CONSENSUS, API, SITES, ELECTIONS -> true;
-      case WAITS, DISASTERS, ROLLBACKS, ERASURES, RECIPES -> false;
+      case WAITS, DISASTERS, ROLLBACKS, ERASURES, RECIPES, FLOODS -> false;
     };
   }
 }

@@ -20,8 +20,21 @@ public record SpaceUsage(long revision, Group total, List<Group> groups, List<Si
    * @param prefix empty for all keys
    * @param separator not empty
    * @param depth how many levels below the prefix form a group; at least 1
+   * @param roots see {@link #byResource}; otherwise empty
    */
-  public record Query(Bytes prefix, Bytes separator, int depth) {}
+  public record Query(Bytes prefix, Bytes separator, int depth, List<Bytes> roots) {
+    public Query(Bytes prefix, Bytes separator, int depth) {
+      this(prefix, separator, depth, List.of());
+    }
+
+    /**
+     * Groups the keys below the {@code roots} of Kubernetes by resource. The history consists only
+     * of the last values of deleted keys, for as long as the store has them.
+     */
+    public static Query byResource(List<Bytes> roots) {
+      return new Query(Bytes.EMPTY, Bytes.utf8("/"), 1, roots);
+    }
+  }
 
   /**
    * The keys of a group.

@@ -2,6 +2,7 @@ package io.quorate.core.mvcc;
 
 import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.core.mvcc.SpaceUsage.Group;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -81,15 +82,28 @@ public final class UsageScan {
       return;
     }
     openGroup();
+    boolean hasAllHistory = query.roots().isEmpty();
     if (row.isTombstone()) {
-      older = row.revision();
+      if (hasAllHistory) {
+        older = row.revision();
+      } else {
+        addDeleted(view, row.previous());
+      }
       return;
     }
     SizedPair pair = view.sized(row);
     work += pair.valueBytes();
     open.push(open.pop().plus(1, key.size() + (long) pair.valueBytes(), 0));
     largest.offer(pair);
-    older = kept(view, row.revision(), row.previous());
+    older = hasAllHistory ? kept(view, row.revision(), row.previous()) : null;
+  }
+
+  private void addDeleted(StoreView view, @Nullable Revision lastValue) {
+    RowSize size = lastValue == null ? null : view.sizeOf(lastValue);
+    if (size != null) {
+      work += size.valueBytes();
+      open.push(open.pop().plus(0, 0, key.size() + (long) size.valueBytes()));
+    }
   }
 
   private void addHistory(StoreView view, Revision at) {
@@ -126,9 +140,20 @@ public final class UsageScan {
 
   /** The length of the prefix that names the group of the current key. */
   private int groupBytes() {
-    int bytes = query.prefix().size();
+    for (Bytes root : query.roots()) {
+      int end = key.startsWith(root) ? separator.endIn(key, root.size()) : BytePattern.ABSENT;
+      if (end != BytePattern.ABSENT) {
+        String first = key.slice(root.size(), end - 1).utf8();
+        return levelsEnd(root.size(), KubernetesKeys.resourceParts(first));
+      }
+    }
+    return levelsEnd(query.prefix().size(), query.depth());
+  }
+
+  private int levelsEnd(int from, int levels) {
+    int bytes = from;
     int leading = key.startsWith(query.separator()) ? query.separator().size() : 0;
-    for (int level = 0; level < query.depth(); level++) {
+    for (int level = 0; level < levels; level++) {
       int end = separator.endIn(key, Math.max(bytes, leading));
       if (end == BytePattern.ABSENT) {
         break;

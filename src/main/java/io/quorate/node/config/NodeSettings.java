@@ -187,6 +187,8 @@ public record NodeSettings(
    * @param compaction the policy of automatic compaction
    * @param pace how fast rows are removed after a compaction
    * @param compressesValues whether this member compresses values, and lets its cluster begin to
+   * @param closesFloods whether the quota refuses only the resource of Kubernetes that has filled
+   *     it
    */
   public record Space(
       long quotaBytes,
@@ -194,13 +196,21 @@ public record NodeSettings(
       AutoCompaction.Policy compaction,
       CompactionPace pace,
       UndoSettings undo,
-      boolean compressesValues) {
+      boolean compressesValues,
+      boolean closesFloods) {
     private static final long QUOTA_DEFAULT_BYTES = 2L << 30;
 
     /** Space with the default pace. */
     public Space(
         long quotaBytes, Function<Path, Volume> volumes, AutoCompaction.Policy compaction) {
-      this(quotaBytes, volumes, compaction, CompactionPace.DEFAULT, UndoSettings.DEFAULT, true);
+      this(
+          quotaBytes,
+          volumes,
+          compaction,
+          CompactionPace.DEFAULT,
+          UndoSettings.DEFAULT,
+          true,
+          true);
     }
 
     public static Space of(FlagValues values, AutoCompaction.Policy compaction) {
@@ -211,7 +221,8 @@ public record NodeSettings(
           compaction,
           CompactionPace.of(values),
           UndoSettings.of(values),
-          values.isTrue(Flag.COMPRESS_VALUES));
+          values.isTrue(Flag.COMPRESS_VALUES),
+          values.isTrue(Flag.FLOOD_PROTECTION));
     }
   }
 

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
  * that has. If it votes, and the voters with room are no majority, it raises the alarm.
  *
  * <p>A member disarms its own alarm when, for {@link #DISARM_DELAY_MIN}, the counted bytes have
- * been below {@value #ROOM_PERCENT} % of the quota, and it or a majority has had room. The leader
- * does so for members that cannot: those that no longer exist, and those without room, which may
- * apply nothing. Neither disarms the alarm of an operator; the state machine checks that again.
+ * been below {@link SpaceQuota#ROOM_SHARE} of the quota, and it or a majority has had room. The
+ * leader does so for members that cannot: those that no longer exist, and those without room, which
+ * may apply nothing. Neither disarms the alarm of an operator; the state machine checks that again.
  */
 public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.Command> {
   private static final Logger LOG = FieldLogger.of(NoSpaceAlarmActor.class);
@@ -115,9 +115,6 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
    * @param quotaBytes the quota; negative for none
    */
   public record Dependencies(long self, long quotaBytes, DiskSpace disk, Cluster cluster) {}
-
-  /** The percentage of the quota below which writes are allowed again. */
-  private static final int ROOM_PERCENT = 90;
 
   /** The interval of checks, each of which is a few system calls. */
   static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
@@ -285,9 +282,8 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   }
 
   private boolean isWithinQuota(StateSummary state) {
-    // The division comes first, because a quota may be as large as a long.
     return dependencies.quotaBytes() < 0
-        || state.countedBytes() < dependencies.quotaBytes() / 100.0 * ROOM_PERCENT;
+        || state.countedBytes() < dependencies.quotaBytes() * SpaceQuota.ROOM_SHARE;
   }
 
   private void propose(boolean raise, Alarm alarm) {

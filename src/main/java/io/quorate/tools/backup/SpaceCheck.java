@@ -1,7 +1,7 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.platform.files.Volume;
-import io.quorate.tools.cli.HumanBytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.quorate.tools.cli;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.HumanBytes;
 import io.quorate.platform.files.DurableFile;
 import io.quorate.platform.files.FileErrors;
 import io.quorate.platform.files.Volume;

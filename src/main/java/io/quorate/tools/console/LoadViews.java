@@ -3,6 +3,7 @@ package io.quorate.tools.console;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.own.LoadTable;
 import io.quorate.proto.own.PrefixUsage;
+import io.quorate.proto.own.ResourceFlood;
 import io.quorate.proto.own.SlowCall;
 import io.quorate.proto.own.TopRequest;
 import io.quorate.proto.own.TopResponse;
@@ -87,8 +88,11 @@ final class LoadViews {
   }
 
   private static Json usage(UsageResponse usage) {
-    return new Json()
-        .integer("revision", usage.getHeader().getRevision())
+    Json json = new Json();
+    if (usage.hasFlood()) {
+      json.object("flood", flood(usage.getFlood()));
+    }
+    return json.integer("revision", usage.getHeader().getRevision())
         .id("member", usage.getHeader().getMemberId())
         .object("total", group(usage.getTotal()))
         .objects("prefixes", usage.getPrefixesList().stream().map(LoadViews::group).toList())
@@ -96,6 +100,14 @@ final class LoadViews {
         .objects("largest", usage.getLargestList().stream().map(Json::of).toList())
         .integer("ageMillis", usage.getAgeMillis())
         .integer("scanMillis", usage.getScanMillis());
+  }
+
+  private static Json flood(ResourceFlood flood) {
+    return new Json()
+        .label("resource", flood.getResource())
+        .integer("size", flood.getSizeBytes())
+        .flag("closed", flood.getClosed())
+        .integer("closesInSeconds", flood.getClosesInSeconds());
   }
 
   private static Json group(PrefixUsage group) {

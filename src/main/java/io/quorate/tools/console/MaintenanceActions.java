@@ -1,12 +1,12 @@
 package io.quorate.tools.console;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.client.wire.RpcMethods;
 import io.quorate.proto.etcd.AlarmRequest;
 import io.quorate.proto.etcd.AlarmType;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.DefragmentRequest;
 import io.quorate.proto.etcd.MoveLeaderRequest;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.console.Sample.Up;
 import java.time.Duration;

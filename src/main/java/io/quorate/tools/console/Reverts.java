@@ -2,6 +2,7 @@ package io.quorate.tools.console;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -261,7 +262,7 @@ final class Reverts {
     Bytes key = Bytes.wrap(request.key().toByteArray());
     return KubernetesNamespace.withKey(key)
         .filter(namespace ->
-            namespace.root().equals(KubernetesNamespace.ROOT)
+            namespace.root().equals(KubernetesKeys.ROOT)
                 || timeline
                     .changes(key, 0)
                     .limit(2)
@@ -278,7 +279,7 @@ final class Reverts {
             : deletion.namespaces().stream()
                 .filter(any -> deletion.namespaces().size() == 1)
                 .findFirst()
-                .map(name -> Bytes.utf8(KubernetesNamespace.ROOT + "namespaces/" + name));
+                .map(name -> Bytes.utf8(KubernetesKeys.ROOT + "namespaces/" + name));
     return new Json()
         .bytes(
             only.isPresent() ? "key" : "prefix",

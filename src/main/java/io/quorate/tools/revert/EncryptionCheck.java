@@ -3,6 +3,7 @@ package io.quorate.tools.revert;
 import io.quorate.base.Bytes;
 import io.quorate.base.Encryption;
 import io.quorate.base.EtcdError;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
@@ -26,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class EncryptionCheck {
   /** The most verdicts that are remembered, and the most resources that are searched for one. */
   private static final int RESOURCES_MAX = 10_000;
-
-  /** The most parts of an {@code --etcd-prefix} that is not given. */
-  private static final int ROOT_PARTS_MAX = 4;
 
   /** What live objects say about an encryption. */
   private enum Use {
@@ -69,18 +67,18 @@ final class EncryptionCheck {
 
   private String findRoot() {
     String scope = selection.scope().prefix().utf8() + "/";
-    return IntStream.range(0, scope.startsWith(KubernetesNamespace.ROOT) ? 0 : scope.length())
+    return IntStream.range(0, scope.startsWith(KubernetesKeys.ROOT) ? 0 : scope.length())
         .filter(end -> scope.charAt(end) == '/')
-        .limit(ROOT_PARTS_MAX + 1)
+        .limit(KubernetesKeys.ROOT_PARTS_MAX + 1)
         .mapToObj(end -> scope.substring(0, end + 1))
         .filter(this::isRoot)
         .findFirst()
-        .orElse(KubernetesNamespace.ROOT);
+        .orElse(KubernetesKeys.ROOT);
   }
 
   private boolean isRoot(String prefix) {
     try {
-      return live.get(new KubernetesNamespace(prefix, "kube-system").key().key()).isPresent();
+      return live.get(KubernetesKeys.markerOf(Bytes.utf8(prefix))).isPresent();
     } catch (ClientException.Refused e) {
       throwUnlessDenied(e);
       return false;

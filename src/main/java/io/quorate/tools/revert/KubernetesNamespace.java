@@ -22,9 +22,6 @@ import java.util.regex.Pattern;
  * @param name the name of the namespace
  */
 public record KubernetesNamespace(String root, String name) {
-  /** The default of {@code --etcd-prefix}. */
-  public static final String ROOT = "/registry/";
-
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?");
   private static final Pattern OWN_KEY = Pattern.compile("(.*/)namespaces/(" + NAME + ")");
   private static final int RESOURCES_MAX = 100_000;

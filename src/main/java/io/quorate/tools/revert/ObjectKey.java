@@ -2,6 +2,7 @@ package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.GoText;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.tools.values.ObjectFields;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ record ObjectKey(String root, String resource, String namespace, String name) {
       return Optional.empty();
     }
     List<String> parts = List.of(text.substring(root.length()).split("/", -1));
-    int depth = parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
+    int depth = KubernetesKeys.resourceParts(parts.get(0));
     if (parts.size() <= depth || parts.size() > depth + 2) {
       return Optional.empty();
     }

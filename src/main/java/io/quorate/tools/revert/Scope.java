@@ -1,6 +1,7 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.client.Interval;
 import java.util.Optional;
 
@@ -32,7 +33,7 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
     String given = prefix().utf8().replaceFirst("/?$", "/");
     Bytes probe = Bytes.utf8(given + "namespaces/kube-system");
     boolean isGiven = keys.contains(probe) && present.get(probe).isPresent();
-    return namespace.isPresent() || isGiven ? given : KubernetesNamespace.ROOT;
+    return namespace.isPresent() || isGiven ? given : KubernetesKeys.ROOT;
   }
 
   /** The narrower of its own prefix and {@code other}, which overlap. */

@@ -252,11 +252,12 @@ public final class SimNode extends SimMachine {
         disk.store,
         swarm.timing(),
         new NodeSettings.Space(
-            -1,
+            swarm.quotaBytes(),
             dir -> disk.volume(),
             AutoCompaction.Policy.OFF,
             PACE,
             new UndoSettings(Duration.ofDays(1), 1L << (12 + world.random().nextInt(8)), List.of()),
+            true,
             true),
         new NodeSettings.Peers(List.of(), TlsContext.none()),
         new NodeSettings.Elections(swarm.preVote, true, priority),

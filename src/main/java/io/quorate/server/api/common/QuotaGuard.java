@@ -1,25 +1,28 @@
 package io.quorate.server.api.common;
 
 import io.quorate.base.EtcdError;
+import io.quorate.base.EtcdException;
 import io.quorate.net.grpc.pekko.Call;
+import io.quorate.node.space.QuotaRoom;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
  * The check of the quota before a write is proposed. If the quota is exhausted, it raises the
- * NOSPACE alarm, so that all members refuse writes, and then refuses the write. Thread-safe.
+ * NOSPACE alarm, so that all members refuse writes, and then refuses the write. The {@link
+ * QuotaRoom} of a write may refuse it without an alarm instead. Thread-safe.
  */
 public final class QuotaGuard {
   private static final CompletionStage<Void> STARTED = CompletableFuture.completedStage(null);
 
   private final Supplier<CompletionStage<?>> raiseAlarm;
-  private final LongPredicate hasRoomFor;
+  private final QuotaRoom commonRoom;
   private final BooleanSupplier disksLackSpace;
   private final Supplier<CompletionStage<?>> whenSettled;
   private final Executor threads;
@@ -37,7 +40,7 @@ public final class QuotaGuard {
 
   /**
    * @param raiseAlarm proposes the alarm; completes when it is applied or has timed out
-   * @param hasRoomFor whether so many bytes more fit into the quota
+   * @param commonRoom that of writes without keys
    * @param disksLackSpace whether writes are refused because of disks, whose members raise the
    *     alarm
    * @param whenSettled completes when the writes proposed so far are applied, or never will be
@@ -45,13 +48,13 @@ public final class QuotaGuard {
    */
   public QuotaGuard(
       Supplier<CompletionStage<?>> raiseAlarm,
-      LongPredicate hasRoomFor,
+      QuotaRoom commonRoom,
       BooleanSupplier disksLackSpace,
       Supplier<CompletionStage<?>> whenSettled,
       Executor threads) {
     this.whenSettled = whenSettled;
     this.raiseAlarm = raiseAlarm;
-    this.hasRoomFor = hasRoomFor;
+    this.commonRoom = commonRoom;
     this.disksLackSpace = disksLackSpace;
     this.threads = threads;
     this.waiting = new CallQueue(threads, 1);
@@ -62,11 +65,21 @@ public final class QuotaGuard {
    * in etcd, a write that exceeds the quota waits for the alarm, so that its client can see it.
    */
   public <T> CompletionStage<T> withRoomFor(long bytes, Supplier<CompletionStage<T>> write) {
+    return withRoomFor(commonRoom, bytes, write);
+  }
+
+  /** The same for a write that must fit into {@code room}. */
+  public <T> CompletionStage<T> withRoomFor(
+      QuotaRoom room, long bytes, Supplier<CompletionStage<T>> write) {
     if (bytes > 0 && disksLackSpace.getAsBoolean()) {
       return CompletableFuture.failedFuture(EtcdError.NO_SPACE.exception());
     }
-    if (bytes == 0 || hasRoomFor.test(bytes)) {
+    if (bytes == 0 || room.fits(bytes)) {
       return write.get();
+    }
+    Optional<EtcdException> refusal = room.refuse();
+    if (refusal.isPresent()) {
+      return CompletableFuture.failedFuture(refusal.get());
     }
     return alarm()
         .handle((response, failure) -> {
@@ -93,31 +106,36 @@ public final class QuotaGuard {
    * @return {@code outcome}, unless the write is refused
    */
   public <T> CompletionStage<T> inTurn(
-      Call call, long bytes, long bytesMax, Consumer<Runnable> write, CompletionStage<T> outcome) {
-    if (runsBesideOthers(bytesMax, write)) {
+      Call call,
+      QuotaRoom room,
+      long bytes,
+      long bytesMax,
+      Consumer<Runnable> write,
+      CompletionStage<T> outcome) {
+    if (runsBesideOthers(room, bytesMax, write)) {
       return outcome;
     }
     return waiting
-        .take(call, () -> takeTurn(call, bytes, bytesMax, write))
+        .take(call, () -> takeTurn(call, room, bytes, bytesMax, write))
         .thenCompose(_ -> outcome);
   }
 
   private CompletionStage<Void> takeTurn(
-      Call call, long bytes, long bytesMax, Consumer<Runnable> write) {
+      Call call, QuotaRoom room, long bytes, long bytesMax, Consumer<Runnable> write) {
     if (call.isDone()) {
       throw EtcdError.CANCELED.exception();
     }
     CompletableFuture<Void> ended = new CompletableFuture<>();
     nextEnd = ended;
-    if (runsBesideOthers(bytesMax, write)) {
+    if (runsBesideOthers(room, bytesMax, write)) {
       return STARTED;
     }
     long others = inFlightBytes.get();
-    if (others > 0 && hasRoomFor.test(bytes) && !hasRoomFor.test(others + bytes)) {
+    if (others > 0 && room.fits(bytes) && !room.fits(others + bytes)) {
       // They may store less than they count for, so that no alarm is due.
-      return ended.thenComposeAsync(_ -> takeTurn(call, bytes, bytesMax, write), threads);
+      return ended.thenComposeAsync(_ -> takeTurn(call, room, bytes, bytesMax, write), threads);
     }
-    return withRoomFor(bytes, () -> runAlone(write));
+    return withRoomFor(room, bytes, () -> runAlone(write));
   }
 
   private static CompletionStage<Void> runAlone(Consumer<Runnable> write) {
@@ -126,11 +144,11 @@ public final class QuotaGuard {
     return ended;
   }
 
-  private boolean runsBesideOthers(long bytesMax, Consumer<Runnable> write) {
+  private boolean runsBesideOthers(QuotaRoom room, long bytesMax, Consumer<Runnable> write) {
     long others;
     do {
       others = inFlightBytes.get();
-      if (bytesMax > 0 && !hasRoomFor.test(others + bytesMax)) {
+      if (bytesMax > 0 && !room.fits(others + bytesMax)) {
         return false;
       }
     } while (!inFlightBytes.compareAndSet(others, others + bytesMax));

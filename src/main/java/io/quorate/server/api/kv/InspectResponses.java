@@ -16,6 +16,7 @@ import io.quorate.core.undo.PastRange;
 import io.quorate.core.undo.Retired;
 import io.quorate.core.undo.TimeSearch;
 import io.quorate.core.undo.UndoView;
+import io.quorate.node.space.Flood;
 import io.quorate.node.space.UsageScanner;
 import io.quorate.node.undo.UndoHistory;
 import io.quorate.proto.etcd.ResponseHeader;
@@ -30,6 +31,7 @@ import io.quorate.proto.own.KeyChange;
 import io.quorate.proto.own.KeySummary;
 import io.quorate.proto.own.PastResponse;
 import io.quorate.proto.own.PrefixUsage;
+import io.quorate.proto.own.ResourceFlood;
 import io.quorate.proto.own.RevisionAtRequest;
 import io.quorate.proto.own.RevisionAtResponse;
 import io.quorate.proto.own.SearchResponse;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -190,16 +193,28 @@ final class InspectResponses {
     return reach;
   }
 
-  static UsageResponse usage(ResponseHeader header, UsageScanner.Result result, int limit) {
+  static UsageResponse usage(
+      ResponseHeader header, UsageScanner.Result result, int limit, Optional<Flood> flood) {
     SpaceUsage usage = result.usage().first(limit);
     UsageResponse.Builder response = UsageResponse.newBuilder().setHeader(header);
     usage.groups().forEach(group -> response.addPrefixes(group(group)));
     usage.largest().forEach(pair -> response.addLargest(summary(pair)));
+    flood.map(InspectResponses::flood).ifPresent(response::setFlood);
     return response
         .setTotal(group(usage.total()))
         .setOther(group(usage.other()))
         .setAgeMillis(result.ageMillis())
         .setScanMillis(result.scanMillis())
+        .build();
+  }
+
+  private static ResourceFlood flood(Flood flood) {
+    return ResourceFlood.newBuilder()
+        .setResource(flood.resource())
+        .setPrefix(string(flood.prefix()))
+        .setSizeBytes(flood.bytes())
+        .setClosed(flood.isClosed())
+        .setClosesInSeconds(flood.closesInSeconds().orElse(-1))
         .build();
   }
 

@@ -309,7 +309,8 @@ public final class InspectService implements Inspect {
         .thenCompose(result -> {
           // The role may have been revoked, and keys written, during the scan.
           shared.authenticator().requester(call.context()).checkRoot(node.state().auth());
-          return send(InspectResponses.usage(header(result.usage().revision()), result, limit));
+          ResponseHeader header = header(result.usage().revision());
+          return send(InspectResponses.usage(header, result, limit, node.quota().flood()));
         });
   }
 

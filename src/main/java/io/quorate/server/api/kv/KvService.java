@@ -17,6 +17,7 @@ import io.quorate.node.Node;
 import io.quorate.node.ReadAccess;
 import io.quorate.node.commands.KvRequests;
 import io.quorate.node.config.MemoryLimits;
+import io.quorate.node.space.QuotaRoom;
 import io.quorate.node.threads.Dispatchers;
 import io.quorate.proto.etcd.CompactionRequest;
 import io.quorate.proto.etcd.CompactionResponse;
@@ -68,7 +69,7 @@ public final class KvService implements KV {
           new PageCounts(),
           new QuotaGuard(
               () -> node.requests().propose(ChangeAlarm.byQuota(true, node.memberId())),
-              node::hasRoomFor,
+              node.quota(),
               node::majorityLacksSpace,
               node::whenSettled,
               node.threads()),
@@ -140,11 +141,17 @@ public final class KvService implements KV {
   @Override
   public CompletionStage<PutResponse> put(PutRequest request) {
     KvOp.Put put = KvRequests.put(request);
+    QuotaRoom room = roomFor(put);
     return quota.withRoomFor(
+        room,
         QuotaCost.of(put),
         () ->
             write(
-                put, new KvReply<>(call), result -> responses.put((KvOpResult.Put) result), null));
+                put,
+                room,
+                new KvReply<>(call),
+                result -> responses.put((KvOpResult.Put) result),
+                null));
   }
 
   @Override
@@ -153,6 +160,7 @@ public final class KvService implements KV {
     KvReply<DeleteRangeResponse> reply = new KvReply<>(call);
     return write(
         delete,
+        node.quota(),
         reply,
         result -> responses.deletion((KvOpResult.DeleteRange) result),
         delete.prevKv() ? new WriteResponder.Deletion(delete.keys(), reader(delete), reply) : null);
@@ -171,9 +179,16 @@ public final class KvService implements KV {
       throw EtcdError.NOT_SUPPORTED_FOR_LEARNER.exception();
     }
     // A waiting write keeps no decoded transaction, which is much larger than its entry.
+    QuotaRoom room = roomFor(txn);
     return quota.withRoomFor(
+        room,
         QuotaCost.of(txn),
-        () -> write(txn, reply, result -> responses.txn((KvOpResult.Txn) result), null));
+        () -> write(txn, room, reply, result -> responses.txn((KvOpResult.Txn) result), null));
+  }
+
+  private QuotaRoom roomFor(KvOp op) {
+    return node.quota()
+        .roomFor(op, () -> shared.authenticator().permission(call.context(), op).run());
   }
 
   /** Whether a member answers {@code request} without consensus. */
@@ -184,6 +199,7 @@ public final class KvService implements KV {
 
   private <T extends Message> CompletionStage<T> write(
       KvOp op,
+      QuotaRoom room,
       KvReply<T> reply,
       Function<KvOpResult, T> response,
       WriteResponder.@Nullable Deletion deletion) {
@@ -204,6 +220,7 @@ public final class KvService implements KV {
     long bytes = QuotaCost.of(op);
     return quota.inTurn(
         call,
+        room,
         bytes,
         bytes + QuotaCost.rewrites(op) * shared.requestBytesMax(),
         onEnd -> {

@@ -1,11 +1,11 @@
 package io.quorate.tools.backup.plan;
 
 import io.quorate.base.Ancestry.Fork;
+import io.quorate.base.HumanBytes;
 import io.quorate.tools.backup.BackupPart;
 import io.quorate.tools.backup.Catalog;
 import io.quorate.tools.backup.Catalog.Timeline;
 import io.quorate.tools.backup.RestorePoint;
-import io.quorate.tools.cli.HumanBytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

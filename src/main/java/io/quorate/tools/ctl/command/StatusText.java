@@ -1,7 +1,7 @@
 package io.quorate.tools.ctl.command;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.proto.etcd.StatusResponse;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.ctl.output.Fields;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.quorate.tools.ctl.doctor;
 
-import io.quorate.tools.cli.HumanBytes;
+import io.quorate.base.HumanBytes;
 import java.time.Duration;
 
 /** What the facts mean. Deterministic. */

@@ -3,6 +3,7 @@ package io.quorate.tools.ctl.doctor;
 import static io.quorate.tools.ctl.doctor.Diagnosis.size;
 import static io.quorate.tools.ctl.doctor.Diagnosis.span;
 
+import io.quorate.base.GoText;
 import io.quorate.tools.ctl.doctor.Roster.Up;
 import io.quorate.tools.ctl.session.MemberMetrics.Sample;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.List;
 /** The store, the disk and the memory of one member. The limits are those of the alerts. */
 record MemberChecks(Up member, Findings findings) {
   private static final double QUOTA_SHARE_MAX = 0.8;
+  private static final double FLOOD_SECONDS_MAX = 7 * 24 * 3600;
   private static final double HEAP_SHARE_MAX = 0.85;
 
   /**
@@ -45,6 +47,7 @@ record MemberChecks(Up member, Findings findings) {
           "no metrics: " + (why.isEmpty() ? "those at its endpoint are not its own" : why));
       return;
     }
+    member.last().samples("quorate_flood_bytes").forEach(this::checkFlood);
     checkSyncs();
     checkDamage();
     checkFreeSpace();
@@ -115,6 +118,27 @@ record MemberChecks(Up member, Findings findings) {
               + " the history, which deletes old revisions for good,"
               + (reading.isEtcd() ? " and defragment," : "")
               + " or raise --quota-backend-bytes.");
+    }
+  }
+
+  private void checkFlood(Sample flood) {
+    String resource = GoText.escape(flood.label("resource"), "");
+    String remedy =
+        "Stop the client that creates them, and delete some with kubectl. kube-apiserver frees"
+            + " their space within two of its compactions.";
+    double seconds = value("quorate_flood_closes_in_seconds");
+    if (value("quorate_flood_closed") > 0) {
+      findings.problem(
+          Fault.RESOURCE_CLOSED,
+          "%s refuses new %s, which take %s"
+              .formatted(member.name(), resource, size(flood.value())),
+          remedy);
+    } else if (seconds < FLOOD_SECONDS_MAX) {
+      findings.problem(
+          Fault.RESOURCE_GROWING,
+          "%s will refuse new %s in about %s; they take %s"
+              .formatted(member.name(), resource, span(seconds), size(flood.value())),
+          remedy);
     }
   }
 

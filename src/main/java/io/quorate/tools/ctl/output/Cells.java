@@ -3,7 +3,7 @@ package io.quorate.tools.ctl.output;
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.GoDuration;
-import io.quorate.tools.cli.HumanBytes;
+import io.quorate.base.HumanBytes;
 import io.quorate.tools.inspect.TimeText;
 import io.quorate.tools.values.Values;
 import java.util.HexFormat;

@@ -2,6 +2,7 @@ package io.quorate.tools.ctl.undo;
 
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError;
+import io.quorate.base.KubernetesKeys;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -76,7 +77,7 @@ public final class RevertCommand {
     this.output = new RevertOutput(session);
     this.text = CommandText.of(flags, arguments);
     if (flags.isGiven("namespace")) {
-      String root = arguments.isEmpty() ? KubernetesNamespace.ROOT : arguments.get(0);
+      String root = arguments.isEmpty() ? KubernetesKeys.ROOT : arguments.get(0);
       this.scope = Scope.of(new KubernetesNamespace(root, flags.text("namespace")));
     } else if (arguments.isEmpty()) {
       this.scope = Scope.of(Interval.all());

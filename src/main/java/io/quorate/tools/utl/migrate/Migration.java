@@ -1,6 +1,7 @@
 package io.quorate.tools.utl.migrate;
 
 import io.quorate.base.Heap;
+import io.quorate.base.HumanBytes;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Cluster;
@@ -10,7 +11,6 @@ import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.ChangeSpool;
 import io.quorate.tools.backup.SpoolFiles;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.utl.migrate.KeyComparison.Match;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.quorate.tools.utl.offline;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.tools.cli.CommandException;
 import io.quorate.tools.cli.Exit;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.offline.MemberFiles;
 import io.quorate.tools.utl.flags.ToolOptions;
 import java.io.IOException;

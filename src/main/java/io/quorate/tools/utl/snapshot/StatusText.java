@@ -1,7 +1,7 @@
 package io.quorate.tools.utl.snapshot;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.storage.lmdb.SnapshotFile;
-import io.quorate.tools.cli.HumanBytes;
 import io.quorate.tools.cli.Table;
 import io.quorate.tools.utl.flags.ToolOptions;
 import java.util.List;

@@ -4,7 +4,9 @@ import { ancestors, b64, raw, shown } from '/bytes.js';
 import { nameOf } from '/cluster.js';
 import { count, millis, plural, seconds, size } from '/format.js';
 import { href, hrefWith } from '/route.js';
-import { Card, Empty, KeyLink, Loaded, Meter, Note, Path, Stat, Table, Tabs } from '/ui.js';
+import {
+  Banner, Card, Empty, KeyLink, Loaded, Manual, Meter, Note, Path, Stat, Table, Tabs,
+} from '/ui.js';
 import { Treemap } from '/views/treemap.js';
 
 const HUES = [255, 185, 75, 305, 150, 20, 220, 110];
@@ -73,12 +75,29 @@ const Largest = ({ keys }) => html`
     <//>
   <//>`;
 
+function fateOf({ closed, closesInSeconds }) {
+  if (closed) return 'New ones are refused until some are deleted and compacted.';
+  return closesInSeconds < 0
+    ? 'New ones will be refused if the store reaches its quota.'
+    : `At their present growth, new ones will be refused in ${seconds(closesInSeconds)}.`;
+}
+
+const Flood = ({ flood }) => html`
+  <${Banner} tone=${flood.closed ? 'bad' : 'warn'}>
+    <p>
+      <strong>${flood.resource} take ${size(flood.size)}, which is most of the store. </strong>
+      ${fateOf(flood)}${' '}
+      <${Manual} at="docs/operate/runbook.md#quorateresourceclosed" />
+    </p>
+  <//>`;
+
 function Usage({ usage, params }) {
   const total = weightOf(usage.total);
   if (!total) return html`<${Empty} title="Nothing is stored here" />`;
   const groups = groupsOf(usage, params);
   const legend = html`<span class="legend"><i /> live <i class="hatched" /> history</span>`;
   return html`
+    ${usage.flood && html`<${Flood} flood=${usage.flood} />`}
     <dl class="card stats">
       <${Stat} label="Keys" hint="at revision ${usage.revision}">${count(usage.total.keys)}<//>
       <${Stat} label="Live" hint="current keys and values">${size(usage.total.liveBytes)}<//>

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.base.EtcdError;
 import io.quorate.net.grpc.pekko.Call;
+import io.quorate.node.space.QuotaRoom;
 import io.quorate.platform.heap.HeapHolder;
 import io.quorate.server.api.FakeCall;
 import java.util.ArrayList;
@@ -20,13 +21,9 @@ class QuotaGuardTest {
   private final List<Runnable> running = new ArrayList<>();
   private final CompletableFuture<String> settled = new CompletableFuture<>();
   private long usedBytes;
+  private final QuotaRoom room = bytes -> usedBytes + bytes <= 100;
   private final QuotaGuard quota =
-      new QuotaGuard(
-          this::raiseAlarm,
-          bytes -> usedBytes + bytes <= 100,
-          () -> false,
-          () -> settled,
-          Runnable::run);
+      new QuotaGuard(this::raiseAlarm, room, () -> false, () -> settled, Runnable::run);
 
   private CompletionStage<?> raiseAlarm() {
     CompletableFuture<String> alarm = new CompletableFuture<>();
@@ -69,7 +66,7 @@ class QuotaGuardTest {
   private CompletableFuture<String> begin(long bytes) {
     Call call = new FakeCall(HeapHolder.unlimited());
     return quota
-        .inTurn(call, bytes, bytes, running::add, CompletableFuture.completedFuture("begun"))
+        .inTurn(call, room, bytes, bytes, running::add, CompletableFuture.completedFuture("begun"))
         .toCompletableFuture();
   }
 

@@ -4,6 +4,7 @@ import static io.quorate.server.bootstrap.kubernetes.Helm.failed;
 import static io.quorate.server.bootstrap.kubernetes.Helm.passed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.embedded.Quorate;
 import io.quorate.testkit.ProgramRunner.Result;
 import java.io.IOException;
 import java.net.URI;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -50,6 +52,7 @@ class ChartIT {
   private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
   private static Helm programs;
+  @AutoClose private static Quorate store;
   private static ApiServer server;
 
   private final String namespace = "test-" + NAMESPACES.incrementAndGet();
@@ -58,7 +61,8 @@ class ChartIT {
   static void start(@TempDir Path folder) throws Exception {
     List.of("helm", "kubectl").forEach(Helm::program);
     programs = new Helm(folder);
-    server = new ApiServer(programs);
+    store = Quorate.start();
+    server = new ApiServer(programs, store.member().endpoint().toString());
     server.prepare();
   }
 

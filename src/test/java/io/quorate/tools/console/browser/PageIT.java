@@ -584,6 +584,25 @@ class PageIT {
   }
 
   @Test
+  void namesTheResourceThatFillsTheQuota(@TempDir Path folder) throws IOException {
+    List<String> quota = List.of("--quota-backend-bytes=1000000");
+    try (ServerProcess full = ServerProcess.start(Servers.underTest(), folder, quota);
+        Client other = clientOf(List.of(full));
+        ConsoleProcess own = ConsoleProcess.start(List.of(full), folder);
+        Tab there = chromium.tab(own).withToken()) {
+      other.blocking().put("/registry/namespaces/kube-system", "k8s");
+      other.blocking().put("/registry/example.com/reports/a", "r".repeat(850_000));
+      full.awaitLog("one resource takes most of the store");
+      there.link("Space").first().click();
+      there.shows("reports.example.com take 850 kB");
+      there.shows("New ones will be refused if the store reaches its quota.");
+      other.blocking().put("/registry/secrets/default/a", "s".repeat(200_000));
+      there.button("Scan again").click();
+      there.shows("New ones are refused until");
+    }
+  }
+
+  @Test
   void worksOnEtcdAndReadOnly(@TempDir Path folder) throws IOException {
     try (ServerProcess etcd = ServerProcess.start(Servers.etcd(), folder, List.of());
         Client other = clientOf(List.of(etcd));

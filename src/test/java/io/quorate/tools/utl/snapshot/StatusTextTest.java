@@ -3,9 +3,9 @@ package io.quorate.tools.utl.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.base.HumanBytes;
 import io.quorate.storage.lmdb.SnapshotFile.SnapshotStatus;
 import io.quorate.tools.cli.CommandException;
-import io.quorate.tools.cli.HumanBytes;
 import org.junit.jupiter.api.Test;
 
 /** Expected texts were recorded from etcdutl 3.7.3. */

@@ -1,4 +1,4 @@
-package io.quorate.tools.cli;
+package io.quorate.base;
 
 import java.util.List;
 import java.util.Locale;
