@@ -341,7 +341,7 @@ final class NodeAssembly {
         actors.noSpaceAlarm(),
         NoSpaceAlarmActor.create(
             new NoSpaceAlarmActor.Dependencies(
-                state.memberId(), settings.space().quotaBytes(), diskSpace, alarmCluster)));
+                state.memberId(), quota::limitBytes, diskSpace, alarmCluster)));
     undo.start();
     NodeActors.start(actors.checkpointer(), checkpointer());
     NodeActors.start(actors.apply(), applyActor(leases.minTtlSeconds()));

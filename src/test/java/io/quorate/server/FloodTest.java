@@ -35,6 +35,7 @@ class FloodTest {
   private static final int QUOTA_BYTES = 2_000_000;
   private static final String OBJECT = "o".repeat(20_000);
   private static final String EVENTS = "/registry/events/default/";
+  private static final String PODS = "/registry/pods/default/";
 
   @TempDir Path dir;
   private TestMember member;
@@ -150,6 +151,45 @@ class FloodTest {
     assertThat(revert.err()).contains("space exceeded by events");
   }
 
+  /** Events have just over half of the bytes when they are closed, and pods go on to 104%. */
+  private void closeEventsNarrowly() throws Exception {
+    start("/registry/");
+    IntStream.range(0, 52).forEach(i -> store.txn(creation(EVENTS + i)));
+    IntStream.range(0, 35).forEach(i -> store.txn(creation(PODS + i)));
+    await().until(() -> usage().contains("\"flood\""));
+    IntStream.range(35, 54).forEach(i -> store.txn(creation(PODS + i)));
+    await().until(() -> usage().contains("\"closed\":true"));
+  }
+
+  @Test
+  void aRestartFindsAFloodThatTheReserveHasOutgrown() throws Exception {
+    closeEventsNarrowly();
+    member.close();
+    member = member.startAgain(dir, "--quota-backend-bytes=" + QUOTA_BYTES);
+    await().until(() -> usage().contains("\"closed\":true"));
+  }
+
+  @Test
+  void aPartialCleanupLowersTheSizeButOpensNothing() throws Exception {
+    closeEventsNarrowly();
+    IntStream.range(0, 12).forEach(i -> store.delete(EVENTS + i));
+    store.compact(store.put("compact_rev_key", "1").revision(), true);
+    await()
+        .untilAsserted(() -> assertThat(usage()).contains("\"size_bytes\":80", "\"closed\":true"));
+  }
+
+  @Test
+  void aCleanupEndsTheWarning() throws Exception {
+    start("/registry/");
+    fill(EVENTS);
+    flood(EVENTS);
+    IntStream.range(0, 21).forEach(i -> store.delete(EVENTS + "first-" + i));
+    store.compact(store.put("compact_rev_key", "1").revision(), true);
+    await()
+        .untilAsserted(
+            () -> assertThat(usage()).contains("\"size_bytes\":15", "\"closes_in_seconds\":-1"));
+  }
+
   @Test
   void concurrentCreationsLeaveTheReserveToOthers() throws Exception {
     start("/registry/");
@@ -210,6 +250,7 @@ class FloodTest {
   @Test
   void aFloodOfUpdatesRaisesTheAlarm() throws Exception {
     start("/registry/");
+    store.put(PODS + "innocent", "p".repeat(400_000));
     assertAlarmAtTheQuota(i -> store.put(EVENTS + "hot", OBJECT));
   }
 

@@ -106,6 +106,7 @@ public enum SimFault {
   // Only with the workload FLOODS:
   CLOSED_RESOURCE,
   USED_RESERVE,
+  ALARM_DURING_A_FLOOD,
   RESTART_AT_THE_QUOTA,
   RESTART_AFTER_A_CLEANUP
 }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * A resource of Kubernetes fills the quota, and is deleted later, amid compactions and restarts.
@@ -79,7 +80,21 @@ final class SimFloods {
         compact();
       }
     }
+    if (random.chance(200)) {
+      raiseAlarm();
+    }
     cleanUp();
+  }
+
+  /** The alarm must end once a compaction has freed the reserve, although the flood is left. */
+  private void raiseAlarm() {
+    cluster.stats.count(SimFault.ALARM_DURING_A_FLOOD);
+    compact();
+    SimNode node = cluster.leader();
+    node.propose(StateMachineCommand.ChangeAlarm.byQuota(true, node.id), (_, _) -> {});
+    BooleanSupplier isRaised = () -> !node.node().state().summary().alarms().isEmpty();
+    cluster.await("the alarm", 10, isRaised);
+    cluster.await("the end of the alarm", 70, () -> !isRaised.getAsBoolean());
   }
 
   private boolean floodMeetsRefusal() {

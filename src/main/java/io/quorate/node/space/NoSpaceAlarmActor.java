@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -112,9 +113,9 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
    * What the actor needs of its member.
    *
    * @param self the member's id
-   * @param quotaBytes the quota; negative for none
+   * @param limitBytes the quota, with its reserve during a flood; negative for none
    */
-  public record Dependencies(long self, long quotaBytes, DiskSpace disk, Cluster cluster) {}
+  public record Dependencies(long self, LongSupplier limitBytes, DiskSpace disk, Cluster cluster) {}
 
   /** The interval of checks, each of which is a few system calls. */
   static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
@@ -282,8 +283,8 @@ public final class NoSpaceAlarmActor extends AbstractBehavior<NoSpaceAlarmActor.
   }
 
   private boolean isWithinQuota(StateSummary state) {
-    return dependencies.quotaBytes() < 0
-        || state.countedBytes() < dependencies.quotaBytes() * SpaceQuota.ROOM_SHARE;
+    long limitBytes = dependencies.limitBytes().getAsLong();
+    return limitBytes < 0 || state.countedBytes() < limitBytes * SpaceQuota.ROOM_SHARE;
   }
 
   private void propose(boolean raise, Alarm alarm) {

@@ -37,7 +37,14 @@ final class Resources {
 
   /** The control plane stops without new objects of these. Minions are nodes. */
   private static final Set<String> ESSENTIAL =
-      Set.of("leases", "masterleases", "peerserverleases", "minions", "csinodes", "ranges");
+      Set.of(
+          "leases",
+          "masterleases",
+          "peerserverleases",
+          "minions",
+          "csinodes",
+          "ranges",
+          "ipaddresses");
 
   /**
    * @param name as kubectl takes it
@@ -75,20 +82,24 @@ final class Resources {
   }
 
   /**
-   * The resource that has more than half of the live bytes, and at least {@code bytesMin}, unless
-   * it is essential. Deleted objects count first: they fill the quota until they are compacted, and
-   * a cleanup must not shift the blame to another resource.
+   * The groups with more than half of the live bytes. Deleted objects count first: they fill the
+   * quota until they are compacted, and a cleanup must not shift the blame to another resource.
    *
    * @param usage the result of a scan {@linkplain SpaceUsage.Query#byResource by resource}
+   * @param reserveBytes what has been written into the reserve. It does not count, so that a member
+   *     that restarts finds what the others have found at the quota
    */
-  static Optional<Resource> dominant(SpaceUsage usage, List<Bytes> roots, long bytesMin) {
+  static Stream<Group> dominant(SpaceUsage usage, long reserveBytes) {
     return Stream.<ToLongFunction<Group>>of(Group::bytes, Group::liveBytes)
-        .flatMap(size ->
-            usage.groups().stream()
-                .filter(group -> size.applyAsLong(group) > size.applyAsLong(usage.total()) / 2))
-        .filter(group -> group.bytes() >= bytesMin)
-        .flatMap(group -> roots.stream().flatMap(root -> resource(root, group).stream()))
-        .findFirst();
+        .flatMap(size -> {
+          long half = (size.applyAsLong(usage.total()) - reserveBytes) / 2;
+          return usage.groups().stream().filter(group -> size.applyAsLong(group) > half);
+        });
+  }
+
+  /** The resource whose objects are {@code group}, unless it is essential. */
+  static Optional<Resource> closable(Group group, List<Bytes> roots) {
+    return roots.stream().flatMap(root -> resource(root, group).stream()).findFirst();
   }
 
   private static Optional<Resource> resource(Bytes root, Group group) {

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -43,6 +44,9 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
 
   private static final double RESERVE_SHARE = 0.25;
 
+  /** If a smaller resource has most of the live bytes, updates have filled the store. */
+  private static final double FLOOD_SHARE_MIN = 0.25;
+
   /** A closed resource opens below this share, at which the NOSPACE alarm ends, too. */
   static final double ROOM_SHARE = 0.9;
 
@@ -64,9 +68,13 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
    */
   private record Scan(long countedBytes, long nextNanos) {}
 
-  /** The dominant resource, with its size at the first scan that has found it. */
+  /** The dominant resource, with the size and the time from which its growth is measured. */
   private record Suspect(
-      Resource resource, long firstBytes, long firstNanos, double bytesPerSecond) {}
+      Resource resource, long firstBytes, long firstNanos, double bytesPerSecond) {
+    boolean is(Bytes prefix) {
+      return resource.prefix().equals(prefix);
+    }
+  }
 
   private final long quotaBytes;
   private final boolean closesFloods;
@@ -104,6 +112,11 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
     return quotaBytes < 0
         || total < quotaBytes
         || (closesFloods && total < quotaBytes * (1 + RESERVE_SHARE) && hasReserve());
+  }
+
+  /** The size up to which the store takes writes once its scans are done; negative for any. */
+  public long limitBytes() {
+    return suspect == null ? quotaBytes : (long) (quotaBytes * (1 + RESERVE_SHARE));
   }
 
   private boolean hasReserve() {
@@ -198,7 +211,7 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
       roots = null;
       last = null;
       suspect = null;
-    } else if (!isScanning && counted >= quotaBytes * SCAN_SHARE && isScanDue(counted)) {
+    } else if (!isScanning && isScanDue(counted)) {
       isScanning = true;
       long beginNanos = threads.clock().nanoTime();
       scan().whenComplete((found, failure) -> scanned(counted, beginNanos, found, failure));
@@ -211,8 +224,10 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
 
   private boolean isScanDue(long counted) {
     Scan scan = last;
-    return scan == null
-        || Math.abs(counted - scan.countedBytes()) >= quotaBytes * STEP_SHARE
+    if (scan == null) {
+      return counted >= quotaBytes * SCAN_SHARE;
+    }
+    return Math.abs(counted - scan.countedBytes()) >= quotaBytes * STEP_SHARE
         || threads.clock().nanoTime() - scan.nextNanos() >= 0
         || (isUrgent() && !beganAtQuota(scan));
   }
@@ -238,11 +253,20 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
             Duration.ZERO,
             threads.clock()::nanoTime,
             threads::schedule);
-    // The deletion of a smaller resource would not open it again.
-    long bytesMin = (long) (quotaBytes * (1 - ROOM_SHARE));
     return throttle
         .repeat(() -> !store.read(scan::proceed), threads.readerPool())
-        .thenApply(_ -> Resources.dominant(scan.finish(), found, bytesMin));
+        .thenApply(_ -> floodIn(scan.finish(), found));
+  }
+
+  /** A closed resource stays the flood even if a cleanup has left it less than half. */
+  private Optional<Resource> floodIn(SpaceUsage usage, List<Bytes> found) {
+    Suspect closed = isClosed ? suspect : null;
+    return Stream.concat(
+            usage.groups().stream().filter(group -> closed != null && closed.is(group.prefix())),
+            Resources.dominant(usage, Math.max(0, countedBytes.getAsLong() - quotaBytes)))
+        .filter(group -> group.bytes() >= quotaBytes * FLOOD_SHARE_MIN)
+        .flatMap(group -> Resources.closable(group, found).stream())
+        .findFirst();
   }
 
   private synchronized void scanned(
@@ -254,7 +278,7 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
           .log("largest resource not determined");
     } else if (found.isPresent()) {
       suspect(found.get(), now);
-    } else if (countedBytes.getAsLong() < quotaBytes || !isClosed) {
+    } else {
       open();
       suspect = null;
     }
@@ -267,23 +291,24 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
 
   private void suspect(Resource found, long nowNanos) {
     Suspect known = suspect;
-    if (known != null && known.resource().prefix().equals(found.prefix())) {
-      double seconds = Math.max(1, nowNanos - known.firstNanos()) / 1e9;
-      double bytesPerSecond = (found.bytes() - known.firstBytes()) / seconds;
-      suspect = new Suspect(found, known.firstBytes(), known.firstNanos(), bytesPerSecond);
-    } else {
+    if (known == null || !known.is(found.prefix())) {
       open();
-      suspect = new Suspect(found, found.bytes(), nowNanos, 0);
       LOG.atInfo()
           .addKeyValue("resource", found.name())
           .addKeyValue("bytes", found.bytes())
           .log("one resource takes most of the store");
+    } else if (!isClosed && found.bytes() > known.firstBytes()) {
+      double seconds = Math.max(1, nowNanos - known.firstNanos()) / 1e9;
+      double bytesPerSecond = (found.bytes() - known.firstBytes()) / seconds;
+      suspect = new Suspect(found, known.firstBytes(), known.firstNanos(), bytesPerSecond);
+      return;
     }
+    suspect = new Suspect(found, found.bytes(), nowNanos, 0);
   }
 
   private synchronized void close(Resource resource) {
     Suspect known = suspect;
-    if (!isClosed && known != null && known.resource().prefix().equals(resource.prefix())) {
+    if (!isClosed && known != null && known.is(resource.prefix())) {
       isClosed = true;
       LOG.atWarn()
           .addKeyValue("resource", resource.name())

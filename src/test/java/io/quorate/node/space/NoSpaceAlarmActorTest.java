@@ -70,7 +70,7 @@ class NoSpaceAlarmActorTest {
   private final ActorRef<NoSpaceAlarmActor.Command> actor =
       kit.spawn(
           NoSpaceAlarmActor.create(
-              new NoSpaceAlarmActor.Dependencies(SELF, 1000, disk, new FakeCluster())),
+              new NoSpaceAlarmActor.Dependencies(SELF, () -> 1000, disk, new FakeCluster())),
           // On the thread of the clock, so that each check is complete when the time has passed.
           DispatcherSelector.fromConfig(CallingThreadDispatcher.Id()));
 

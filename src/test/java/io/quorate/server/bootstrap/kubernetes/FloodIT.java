@@ -63,6 +63,12 @@ class FloodIT {
        "spec":"%s"}\
       """;
 
+  private static final String LEASE =
+      """
+      {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"node"},
+       "spec":{"leaseTransitions":%d}}\
+      """;
+
   @TempDir Path folder;
   private List<ServerProcess> members = List.of();
   @AutoClose private ApiServer server;
@@ -173,8 +179,7 @@ class FloodIT {
           expectSuccess(
               "PATCH",
               "/apis/coordination.k8s.io/v1/namespaces/default/leases/node?fieldManager=node",
-              "{apiVersion: coordination.k8s.io/v1, kind: Lease, spec: {leaseTransitions: %d}}"
-                  .formatted(round));
+              LEASE.formatted(round));
           expectSuccess(
               "POST",
               "/api/v1/namespaces/default/configmaps",
