@@ -19,7 +19,7 @@ final class NextSegment {
   private static final Logger LOG = FieldLogger.of(NextSegment.class);
 
   /** More would make a young log write several zeros for each byte that it uses. */
-  private static final int CAPACITY_GROWTH = 2;
+  private static final double CAPACITY_GROWTH = 1.5;
 
   /** A preallocated segment takes at most the free space divided by this. */
   private static final int FREE_SPACE_DIVISOR = 16;
@@ -65,7 +65,7 @@ final class NextSegment {
 
   /** Requests the steps that are due now that {@code active} has grown. */
   void follow(Segment active) {
-    long wanted = Math.min(settings.segmentBytes(), active.capacity() * CAPACITY_GROWTH);
+    long wanted = Math.min(settings.segmentBytes(), (long) (active.capacity() * CAPACITY_GROWTH));
     long start = active.number() == resumedSegment ? resumedBytes : 0;
     double written = (double) (active.end() - start) / Math.max(1, active.capacity() - start);
     long share = (long) (2 * written * wanted);

@@ -96,7 +96,7 @@ class DiskFailureTest {
       }
       assertThat(log.state().segments())
           .extracting(Segment::capacity)
-          .containsOnly(4L << 10, 8L << 10);
+          .containsOnly(4L << 10, 6L << 10, 8L << 10);
     }
   }
 

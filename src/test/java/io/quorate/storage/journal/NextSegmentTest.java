@@ -55,19 +55,19 @@ class NextSegmentTest {
     follow(1, CAPACITY / 2 + 1);
     assertThat(directory).isEmptyDirectory();
     follow(1, CAPACITY / 2 + CAPACITY / 8);
-    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(4 * MIB);
+    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(3 * MIB);
     follow(1, CAPACITY / 2 + CAPACITY / 4);
-    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(8 * MIB);
+    assertThat(directory.resolve("next-0" + SegmentedLog.TEMPORARY_SUFFIX)).hasSize(6 * MIB);
   }
 
   @Test
   void endsEarlyIfTheDiskFillsBetweenTwoSteps() throws IOException {
-    follow(1, CAPACITY / 8);
+    follow(1, CAPACITY / 4);
     assertThat(next.take()).isNull();
     freeBytes = MIB;
-    follow(1, CAPACITY / 4);
+    follow(1, CAPACITY / 3 + 1);
     Preallocated taken = requireNonNull(next.take());
     taken.file().close();
-    assertThat(taken.capacity()).isEqualTo(2 * MIB).isEqualTo(Files.size(taken.path()));
+    assertThat(taken.capacity()).isEqualTo(3 * MIB).isEqualTo(Files.size(taken.path()));
   }
 }

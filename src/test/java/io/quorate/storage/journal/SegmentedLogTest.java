@@ -315,7 +315,7 @@ class SegmentedLogTest {
       }
       assertThat(log.state().segments())
           .extracting(Segment::capacity)
-          .startsWith(4L << 10, 8L << 10, 16L << 10);
+          .startsWith(4L << 10, 6L << 10, 9L << 10);
     }
     assertThat(Files.size(segment(directory, 2))).isEqualTo(8 << 10);
   }
@@ -332,8 +332,8 @@ class SegmentedLogTest {
         write(log, append(1, index, index + 19));
         log.awaitBackground();
       }
-      assertThat(mebibytes).containsExactly(0L, 1L, 2L, 3L, 4L);
-      assertThat(log.state().segments().get(1).capacity()).isEqualTo(4 << 20);
+      assertThat(mebibytes).containsExactly(0L, 1L, 2L, 3L);
+      assertThat(log.state().segments().get(1).capacity()).isEqualTo(3 << 20);
     }
   }
 
