@@ -194,7 +194,8 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
 
   /** The size of the store may have changed. Does not block. */
   public void update() {
-    if (closesFloods && (roots != null || countedBytes.getAsLong() >= quotaBytes * SCAN_SHARE)) {
+    boolean hasResults = roots != null || last != null;
+    if (closesFloods && (hasResults || countedBytes.getAsLong() >= quotaBytes * SCAN_SHARE)) {
       check();
     }
   }

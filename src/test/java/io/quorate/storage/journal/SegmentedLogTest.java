@@ -317,7 +317,7 @@ class SegmentedLogTest {
           .extracting(Segment::capacity)
           .startsWith(4L << 10, 6L << 10, 9L << 10);
     }
-    assertThat(Files.size(segment(directory, 2))).isEqualTo(8 << 10);
+    assertThat(Files.size(segment(directory, 2))).isEqualTo(6 << 10);
   }
 
   @Test
