@@ -23,11 +23,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member, and a folder for its backups. */
 abstract class BackupFixture {
+  /** The lines that a command prints only if it takes long, and so only on a slow machine. */
+  private static final Pattern PROGRESS = Pattern.compile("(?m)^.*(, \\d+ s so far| MiB/s)\\R");
+
   @TempDir Path temp;
   final StringWriter text = new StringWriter();
   final Client client;
@@ -47,7 +51,10 @@ abstract class BackupFixture {
   int run(String... args) {
     text.getBuffer().setLength(0);
     PrintWriter both = new PrintWriter(text);
-    return UtlMain.execute(both, both, args);
+    int status = UtlMain.execute(both, both, args);
+    String printed = PROGRESS.matcher(text.toString()).replaceAll("");
+    text.getBuffer().replace(0, text.getBuffer().length(), printed);
+    return status;
   }
 
   void backUp(String... more) {
