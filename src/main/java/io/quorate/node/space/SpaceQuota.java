@@ -3,12 +3,8 @@ package io.quorate.node.space;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdException;
 import io.quorate.core.mvcc.KvOp;
-import io.quorate.core.mvcc.PageLimits;
-import io.quorate.core.mvcc.SpaceUsage;
-import io.quorate.core.mvcc.UsageScan;
 import io.quorate.node.space.Resources.Resource;
 import io.quorate.node.store.StoreReader;
-import io.quorate.node.threads.BulkWorkThrottle;
 import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
 import io.quorate.platform.metrics.MetricsSource;
@@ -21,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -44,9 +39,6 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
 
   private static final double RESERVE_SHARE = 0.25;
 
-  /** If a smaller resource has most of the live bytes, updates have filled the store. */
-  private static final double FLOOD_SHARE_MIN = 0.25;
-
   /** A closed resource opens below this share, at which the NOSPACE alarm ends, too. */
   static final double ROOM_SHARE = 0.9;
 
@@ -54,12 +46,6 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
   private static final Duration SCAN_INTERVAL_MIN = Duration.ofMinutes(1);
 
   private static final int SCAN_INTERVAL_FACTOR = 20;
-
-  /** How many times as long as a slice the pause after it is, unless the reserve depends on it. */
-  private static final int PAUSE_FACTOR = 4;
-
-  /** The largest groups, in slices of a millisecond or two. */
-  private static final PageLimits LIMITS = new PageLimits(100, 1L << 20, 256L << 10);
 
   /**
    * A finished scan.
@@ -77,10 +63,12 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
   }
 
   private final long quotaBytes;
+  private final long reserveEndBytes;
   private final boolean closesFloods;
   private final LongSupplier countedBytes;
   private final StoreReader store;
   private final MemberThreads threads;
+  private final FloodScanner scanner;
   // All are empty while the store has room. Written under the lock of this.
   private volatile @Nullable List<Bytes> roots;
   private volatile @Nullable Scan last;
@@ -99,10 +87,12 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
       StoreReader store,
       MemberThreads threads) {
     this.quotaBytes = quotaBytes;
+    this.reserveEndBytes = (long) (quotaBytes * (1 + RESERVE_SHARE));
     this.closesFloods = closesFloods && quotaBytes >= 0;
     this.countedBytes = countedBytes;
     this.store = store;
     this.threads = threads;
+    this.scanner = new FloodScanner(quotaBytes, countedBytes, store, threads);
   }
 
   /** For all writes but new objects of a flooding resource. */
@@ -111,12 +101,12 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
     long total = countedBytes.getAsLong() + bytes;
     return quotaBytes < 0
         || total < quotaBytes
-        || (closesFloods && total < quotaBytes * (1 + RESERVE_SHARE) && hasReserve());
+        || (closesFloods && total < reserveEndBytes && hasReserve());
   }
 
   /** The size up to which the store takes writes once its scans are done; negative for any. */
   public long limitBytes() {
-    return suspect == null ? quotaBytes : (long) (quotaBytes * (1 + RESERVE_SHARE));
+    return suspect == null ? quotaBytes : reserveEndBytes;
   }
 
   private boolean hasReserve() {
@@ -242,32 +232,13 @@ public final class SpaceQuota implements QuotaRoom, MetricsSource {
     return CompletableFuture.supplyAsync(() -> store.read(Resources::roots), threads.readerPool())
         .thenCompose(found -> {
           roots = found;
-          return found.isEmpty() ? CompletableFuture.completedStage(Optional.empty()) : scan(found);
+          return scanner.scan(found, this::isUrgent, this::isClosed);
         });
   }
 
-  private CompletionStage<Optional<Resource>> scan(List<Bytes> found) {
-    UsageScan scan = new UsageScan(SpaceUsage.Query.byResource(found), LIMITS);
-    BulkWorkThrottle throttle =
-        new BulkWorkThrottle(
-            () -> isUrgent() ? 0 : PAUSE_FACTOR,
-            Duration.ZERO,
-            threads.clock()::nanoTime,
-            threads::schedule);
-    return throttle
-        .repeat(() -> !store.read(scan::proceed), threads.readerPool())
-        .thenApply(_ -> floodIn(scan.finish(), found));
-  }
-
-  /** A closed resource stays the flood even if a cleanup has left it less than half. */
-  private Optional<Resource> floodIn(SpaceUsage usage, List<Bytes> found) {
-    Suspect closed = isClosed ? suspect : null;
-    return Stream.concat(
-            usage.groups().stream().filter(group -> closed != null && closed.is(group.prefix())),
-            Resources.dominant(usage, Math.max(0, countedBytes.getAsLong() - quotaBytes)))
-        .filter(group -> group.bytes() >= quotaBytes * FLOOD_SHARE_MIN)
-        .flatMap(group -> Resources.closable(group, found).stream())
-        .findFirst();
+  private boolean isClosed(Bytes prefix) {
+    Suspect known = suspect;
+    return isClosed && known != null && known.is(prefix);
   }
 
   private synchronized void scanned(

@@ -31,7 +31,7 @@ public record Scope(Interval keys, Optional<KubernetesNamespace> namespace) {
   /** The prefix of kube-apiserver. */
   String root(KeyState present) {
     String given = prefix().utf8().replaceFirst("/?$", "/");
-    Bytes probe = Bytes.utf8(given + "namespaces/kube-system");
+    Bytes probe = KubernetesKeys.markerOf(Bytes.utf8(given));
     boolean isGiven = keys.contains(probe) && present.get(probe).isPresent();
     return namespace.isPresent() || isGiven ? given : KubernetesKeys.ROOT;
   }
