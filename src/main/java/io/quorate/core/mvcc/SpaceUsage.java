@@ -28,8 +28,9 @@ public record SpaceUsage(long revision, Group total, List<Group> groups, List<Si
     }
 
     /**
-     * Groups the keys below the {@code roots} of Kubernetes by resource. The history consists only
-     * of the last values of deleted keys, for as long as the store has them.
+     * Groups the keys below the {@code roots} of Kubernetes by resource, quickly: the sizes of
+     * large groups are estimates, and no keys are ranked. The history consists only of the last
+     * values of deleted keys, for as long as the store has them.
      */
     public static Query byResource(List<Bytes> roots) {
       return new Query(Bytes.EMPTY, Bytes.utf8("/"), 1, roots);

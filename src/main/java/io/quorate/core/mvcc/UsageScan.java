@@ -5,6 +5,8 @@ import io.quorate.base.Bytes;
 import io.quorate.base.KubernetesKeys;
 import io.quorate.core.mvcc.SpaceUsage.Group;
 import java.util.ArrayDeque;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,33 @@ import org.jspecify.annotations.Nullable;
  * thread at a time.
  */
 public final class UsageScan {
+  /** An estimate reads so many values of a group, and as many again whenever it has tripled. */
+  private static final int EXACT_VALUES = 2048;
+
+  /**
+   * The sizes of a group's values. Each takes a read of the disk, so a large group has ever fewer
+   * of them read, at random, and each stands for the following ones.
+   */
+  private final class Sample {
+    private final RandomGenerator random = new SplittableRandom(0);
+    private Bytes group = Bytes.EMPTY;
+    private long values;
+    private @Nullable RowSize size;
+
+    /** The size of the current key with its value {@code at}; 0 if the store lacks that. */
+    long estimate(StoreView view, Bytes groupOfKey, @Nullable Revision at) {
+      if (!group.equals(groupOfKey)) {
+        group = groupOfKey;
+        values = 0;
+      }
+      if (random.nextLong(++values) < EXACT_VALUES) {
+        size = at == null ? null : view.sizeOf(at);
+        work += size == null ? 0 : size.valueBytes();
+      }
+      return size == null ? 0 : key.size() + (long) size.valueBytes();
+    }
+  }
+
   private final SpaceUsage.Query query;
   private final BytePattern separator;
   private final long sliceWork;
@@ -23,6 +52,8 @@ public final class UsageScan {
   private final Ranking<SizedPair> largest;
   // Innermost first; at most one for each level.
   private final ArrayDeque<Group> open = new ArrayDeque<>();
+  private final Sample live = new Sample();
+  private final Sample deleted = new Sample();
   private Group total;
   private long revision;
   private long work;
@@ -82,28 +113,25 @@ public final class UsageScan {
       return;
     }
     openGroup();
-    boolean hasAllHistory = query.roots().isEmpty();
-    if (row.isTombstone()) {
-      if (hasAllHistory) {
-        older = row.revision();
-      } else {
-        addDeleted(view, row.previous());
-      }
-      return;
+    if (!query.roots().isEmpty()) {
+      addEstimate(view, row);
+    } else if (row.isTombstone()) {
+      older = row.revision();
+    } else {
+      SizedPair pair = view.sized(row);
+      work += pair.valueBytes();
+      open.push(open.pop().plus(1, key.size() + (long) pair.valueBytes(), 0));
+      largest.offer(pair);
+      older = kept(view, row.revision(), row.previous());
     }
-    SizedPair pair = view.sized(row);
-    work += pair.valueBytes();
-    open.push(open.pop().plus(1, key.size() + (long) pair.valueBytes(), 0));
-    largest.offer(pair);
-    older = hasAllHistory ? kept(view, row.revision(), row.previous()) : null;
   }
 
-  private void addDeleted(StoreView view, @Nullable Revision lastValue) {
-    RowSize size = lastValue == null ? null : view.sizeOf(lastValue);
-    if (size != null) {
-      work += size.valueBytes();
-      open.push(open.pop().plus(0, 0, key.size() + (long) size.valueBytes()));
-    }
+  private void addEstimate(StoreView view, RevisionRow row) {
+    Group group = open.pop();
+    open.push(
+        row.isTombstone()
+            ? group.plus(0, 0, deleted.estimate(view, group.prefix(), row.previous()))
+            : group.plus(1, live.estimate(view, group.prefix(), row.revision()), 0));
   }
 
   private void addHistory(StoreView view, Revision at) {

@@ -2,10 +2,12 @@ package io.quorate.core.mvcc;
 
 import static io.quorate.core.mvcc.KvOps.putOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.quorate.base.BytePattern;
 import io.quorate.base.Bytes;
 import io.quorate.core.mvcc.SpaceUsage.Group;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** How much a page or a slice reads, and what happens between two slices. */
@@ -100,6 +102,28 @@ class InspectionBoundsTest {
     assertThat(usage.groups())
         .containsExactly(
             new Group(Bytes.utf8("a/"), 1, 4, 9 * 4), new Group(Bytes.utf8("b/"), 1, 4, 0));
+  }
+
+  @Test
+  void aScanByResourceReadsOnlyASampleOfALargeResource() {
+    int keys = 40_000;
+    Bytes[] values = {Bytes.EMPTY, Bytes.wrap(new byte[2000])};
+    for (int i = 0; i < keys + 100; i++) {
+      Bytes key = Bytes.utf8((i < keys ? "/r/a/" : "/r/b/") + (10_000 + i));
+      store.write(new KvOp.Put(key, values[i % 2], 0, false, false, false));
+    }
+    long objectBytes = 10 + 1000;
+    long halfOfAll = keys * PageLimits.workOf(objectBytes) / 2;
+    UsageScan scan =
+        new UsageScan(
+            SpaceUsage.Query.byResource(List.of(Bytes.utf8("/r/"))),
+            new PageLimits(100, 1000, halfOfAll));
+    assertThat(store.inView(scan::proceed)).isTrue();
+    List<Group> groups = scan.finish().groups();
+    assertThat(groups.getFirst().keys()).isEqualTo(keys);
+    assertThat(groups.getFirst().liveBytes()).isCloseTo(keys * objectBytes, withinPercentage(10));
+    assertThat(groups.getLast())
+        .isEqualTo(new Group(Bytes.utf8("/r/b/"), 100, 100 * objectBytes, 0));
   }
 
   /** A search that starts again at each byte would take hours. */
