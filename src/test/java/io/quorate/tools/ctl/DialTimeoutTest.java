@@ -2,15 +2,19 @@ package io.quorate.tools.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.base.EtcdError;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.fake.FakeGrpcMember;
 import io.quorate.client.fake.FakeStore;
 import io.quorate.client.wire.RpcMethods;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /**
- * As in etcdctl 3.7.3, {@code --dial-timeout} alone limits the login, which fails with status 2.
+ * As in etcdctl, a given {@code --dial-timeout} alone limits the login, which fails with status 2.
  */
 class DialTimeoutTest {
   private static final int LOGIN_FAILED = 2;
@@ -38,6 +42,23 @@ class DialTimeoutTest {
     member.on(RpcMethods.AUTHENTICATE, call -> {});
     CtlRun run = get("500ms");
     assertThat(run.exit()).isEqualTo(LOGIN_FAILED);
-    assertThat(run.err()).endsWith("Error: context deadline exceeded\n");
+    assertThat(run.err())
+        .contains("raise --dial-timeout")
+        .endsWith("Error: context deadline exceeded\n");
+  }
+
+  @Test
+  void byDefaultLoginHasTheTimeOfARequestToo() {
+    Executor late = CompletableFuture.delayedExecutor(2500, TimeUnit.MILLISECONDS);
+    member.on(
+        RpcMethods.AUTHENTICATE, call -> late.execute(() -> call.fail(EtcdError.AUTH_FAILED)));
+    CtlRun run =
+        CtlRun.of(
+            member.endpoint(),
+            "get",
+            "k",
+            "--user=alice:secret",
+            "--command-timeout=" + WaitLimit.SECONDS + "s");
+    assertThat(run.err()).contains(EtcdError.AUTH_FAILED.text());
   }
 }

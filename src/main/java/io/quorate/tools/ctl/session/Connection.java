@@ -103,6 +103,9 @@ public final class Connection implements AutoCloseable {
     try {
       await(logIn(System.nanoTime(), within), within);
     } catch (CommandException e) {
+      if (DEADLINE.equals(e.getMessage())) {
+        log.warn("the login timed out", "hint", "on a busy machine, raise --dial-timeout");
+      }
       throw e.with(Exit.BAD_CONNECTION);
     }
   }

@@ -169,13 +169,16 @@ public final class Connector {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new CommandException(Exit.ERROR, Connection.DEADLINE);
     }
-    Duration most =
-        timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;
+    Duration most = bounded(timeout);
     return new ChannelSettings(
         TlsFiles.usable(Endpoints.parse(endpoints, access.isTls())),
         access.tls().settings(),
         access.user(),
         new Timeouts(most, most));
+  }
+
+  private static Duration bounded(Duration timeout) {
+    return timeout.compareTo(ClientBuilder.TIMEOUT_MAX) < 0 ? timeout : ClientBuilder.TIMEOUT_MAX;
   }
 
   private Connection connect(ChannelSettings settings, Access access) {
@@ -187,8 +190,14 @@ public final class Connector {
             limit("max-recv-bytes", Integer.MAX_VALUE));
     Connection connection = Connection.open(settings, access.tls(), limits, new Log(err));
     connections.add(connection);
-    connection.authenticate(access.token(), flags.duration("dial-timeout"));
+    connection.authenticate(access.token(), loginTimeout());
     return connection;
+  }
+
+  /** The first TLS handshake of a JVM alone can exceed etcdctl's default on a busy machine. */
+  private Duration loginTimeout() {
+    Duration dial = flags.duration("dial-timeout");
+    return flags.isGiven("dial-timeout") ? dial : dial.plus(bounded(timeout()));
   }
 
   /** Closes all connections. */

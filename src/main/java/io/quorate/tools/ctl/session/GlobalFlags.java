@@ -13,7 +13,8 @@ public final class GlobalFlags {
           Flag.text("cert", "PEM file with the client certificate"),
           Flag.duration("command-timeout", "5s", "timeout of a short-running command"),
           Flag.isSet("debug", "print the value of each global flag"),
-          Flag.duration("dial-timeout", "2s", "timeout of the login"),
+          Flag.duration(
+              "dial-timeout", "2s", "timeout of the login; if not given, plus --command-timeout"),
           Flag.text("discovery-srv", "domain whose SRV records name the endpoints").orLetter("d"),
           Flag.text("discovery-srv-name", "suffix of the service in these SRV records"),
           new Flag(
