@@ -14,6 +14,7 @@ final class SealedInput extends InputStream {
   private int at;
   private long index;
   private boolean isLast;
+  private long plainBytes;
 
   SealedInput(InputStream from, ChunkSeal seal, String part) {
     this.from = from;
@@ -56,7 +57,8 @@ final class SealedInput extends InputStream {
     }
     chunk = seal.open(index++, isLast, readFully(sealed));
     at = 0;
-    Progress.current().reportBytes("reading " + part, (index - 1) * SealedOutput.CHUNK_BYTES, 0);
+    plainBytes += chunk.length;
+    Progress.current().reportBytes("reading " + part, plainBytes, 0);
     if (isLast && from.read() >= 0) {
       throw new BackupException.Damaged(part, "is damaged: there is trailing data");
     }

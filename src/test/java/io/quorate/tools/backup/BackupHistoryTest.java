@@ -19,6 +19,7 @@ import io.quorate.core.mvcc.Fingerprint;
 import io.quorate.core.mvcc.MvccKeyValue;
 import io.quorate.embedded.Quorate;
 import io.quorate.junit.QuorateTest;
+import io.quorate.platform.log.Progress;
 import io.quorate.server.TestMember;
 import io.quorate.tools.cli.Exit;
 import java.io.IOException;
@@ -232,6 +233,17 @@ class BackupHistoryTest extends BackupFixture {
     assertThat(files().head(base).orElseThrow().auth().roles())
         .extracting(Role::name)
         .contains("new");
+  }
+
+  @Test
+  void reportsOnlyTheBytesThatItHasRead() throws Exception {
+    put("a", "1");
+    backUp();
+    BackupPart base = last();
+    Progress progress = new Progress();
+    assertThat(progress.call(() -> files().head(base))).isPresent();
+    assertThat(progress.sample().task().done())
+        .isBetween(1L, Files.size(backups.resolve(base.name())));
   }
 
   @Test

@@ -103,7 +103,7 @@ record SetupChecks(Facts facts, Roster roster, Findings findings) {
     } else if (voters > 0 && voters % 2 == 0) {
       findings.advice(
           Fault.VOTER_COUNT,
-          "the cluster has %d voters, which tolerate no more failures than %d"
+          "the cluster has %d voters, but survives no more failures than one with %d"
               .formatted(voters, voters - 1),
           "Add a member, or remove one.");
     }

@@ -203,7 +203,10 @@ class DiagnosisTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, has one voter", "2, 'has 2 voters, which tolerate no more failures than 1'"})
+  @CsvSource({
+    "1, has one voter",
+    "2, 'has 2 voters, but survives no more failures than one with 1'"
+  })
   void advisesAnOddNumberOfVoters(int voters, String expected) {
     for (int id = voters + 1; id <= 3; id++) {
       members.getMembersBuilder(id - 1).setIsLearner(true);
