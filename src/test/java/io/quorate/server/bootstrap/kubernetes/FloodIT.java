@@ -120,8 +120,7 @@ class FloodIT {
     System.out.printf("%d rounds, %d refusals: %s", rounds.get(), refusals.get(), refusal);
     assertThat(refusal).containsPattern("exceeded by " + resource + ", which take 1.. MB");
 
-    CompletableFuture<?> cleanup =
-        Daemons.call("cleanup", () -> passed(programs.run("kubectl", "delete", "--raw", path)));
+    CompletableFuture<?> cleanup = Daemons.call("cleanup", () -> deleteAll(programs, path));
     writeUntil(cleanup::isDone);
     cleanup.join();
     writeUntil(() -> send("POST", path, object).statusCode() == 201);
@@ -161,6 +160,17 @@ class FloodIT {
           return !isFlooding;
         });
     return true;
+  }
+
+  /** kube-apiserver ends a request after a minute, in which a slow machine deletes only a part. */
+  private static String deleteAll(Helm programs, String path) {
+    return passed(
+        await()
+            .atMost(PHASE_MAX)
+            .pollInSameThread()
+            .until(
+                () -> programs.run("kubectl", "delete", "--raw", path),
+                result -> !result.output().contains("(Timeout)")));
   }
 
   private void writeFor(Duration time) {
