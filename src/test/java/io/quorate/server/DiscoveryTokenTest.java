@@ -36,7 +36,7 @@ class DiscoveryTokenTest {
   }
 
   private static void put(String key, String value) {
-    try (Client client = Client.at("127.0.0.1:" + registry.clients()).open()) {
+    try (Client client = registry.client().open()) {
       Stages.get(client.put(key, value));
     }
   }

@@ -42,7 +42,7 @@ class ReleasedDataTest {
   }
 
   private static Client client(TestMember member) {
-    return Client.at("127.0.0.1:" + member.clients()).open();
+    return member.client().open();
   }
 
   private static void checkHash(Client client, Properties said, long revision) {
@@ -229,7 +229,7 @@ class ReleasedDataTest {
     assertThat(identity()).startsWith("format=" + format + "\n");
     try (TestMember member = start();
         Client nobody = client(member);
-        Client app = Client.at("127.0.0.1:" + member.clients()).user("app", "secret").open()) {
+        Client app = member.client().user("app", "secret").open()) {
       assertThat(get(app.get("app/stored"))).isPresent();
       assertThat(get(app.get("app/logged"))).isPresent();
       assertThatThrownBy(() -> get(app.get("other"))).hasMessageContaining("permission denied");

@@ -1,6 +1,8 @@
 package io.quorate.server;
 
 import io.quorate.base.WaitLimit;
+import io.quorate.client.Client;
+import io.quorate.client.ClientBuilder;
 import io.quorate.node.datadir.DataDir;
 import io.quorate.platform.freeports.FreePorts;
 import io.quorate.server.config.ServerConfig;
@@ -81,6 +83,11 @@ public record TestMember(int clients, int peers, EmbeddedMember member) implemen
     ServerConfig config = EmbeddedMember.config(List.of(), args, dir);
     EmbeddedMember member = EmbeddedMember.start(config, DataDir.open(config.dataDir()), false);
     return new TestMember(ports.get(0), ports.get(1), member);
+  }
+
+  /** A client without TLS, whose calls wait long enough for a busy machine. */
+  public ClientBuilder client() {
+    return Client.at("127.0.0.1:" + clients).callTimeout(WaitLimit.MAX);
   }
 
   @Override

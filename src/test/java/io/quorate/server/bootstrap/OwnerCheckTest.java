@@ -150,7 +150,7 @@ class OwnerCheckTest {
   }
 
   private static Client client(TestMember of) {
-    return Client.at("127.0.0.1:" + of.clients()).callTimeout(WaitLimit.MAX).open();
+    return of.client().open();
   }
 
   @Test

@@ -254,7 +254,7 @@ class BackupHistoryTest extends BackupFixture {
     try (TestMember member =
             TestMember.start(
                 temp, "--max-request-bytes=" + (16 << 20), "--max-txn-ops=" + puts.length);
-        Client own = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client own = member.client().open()) {
       String[] backup = {
         "backup", "--target=" + backups, "--endpoints=127.0.0.1:" + member.clients()
       };
@@ -291,8 +291,8 @@ class BackupHistoryTest extends BackupFixture {
   @Test
   void keysThatWereWrittenUnderAuthenticationAreNotRestoredWithoutIt() throws Exception {
     try (TestMember member = TestMember.start(temp, "--bcrypt-cost=4");
-        Client root = Client.at("127.0.0.1:" + member.clients()).user("root", "a").open();
-        Client other = Client.at("127.0.0.1:" + member.clients()).user("other", "b").open()) {
+        Client root = member.client().user("root", "a").open();
+        Client other = member.client().user("other", "b").open()) {
       String[] backup = {
         "backup",
         "--target=" + backups,
@@ -355,7 +355,7 @@ class BackupHistoryTest extends BackupFixture {
   void repeatedBackupsGoOnWithARestoredCluster() throws Exception {
     try (TestMember one = TestMember.start(temp, "--data-dir=one");
         TestMember other = TestMember.start(temp, "--data-dir=other");
-        Client first = Client.at("127.0.0.1:" + one.clients()).open()) {
+        Client first = one.client().open()) {
       long id = first.cluster().id().toCompletableFuture().join();
       String both =
           "--endpoints=127.0.0.1:%d,127.0.0.1:%d".formatted(one.clients(), other.clients());

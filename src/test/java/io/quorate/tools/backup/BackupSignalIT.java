@@ -35,7 +35,7 @@ class BackupSignalIT {
   @Test
   void leaveNoHalfPartAndNoUnencryptedCopy() throws Exception {
     try (TestMember member = TestMember.start(temp);
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       Bytes value = Bytes.wrap(BulkData.incompressible(1 << 20).toByteArray());
       for (int i = 0; i < VALUES; i++) {
         client.put(Bytes.ofLong(i), value).toCompletableFuture().join();

@@ -48,7 +48,7 @@ class ExactRestoreTest {
   void start() throws Exception {
     target = Files.createDirectory(temp.resolve("backups"));
     member = TestMember.start(temp, "--data-dir=" + dir(), "--bcrypt-cost=4");
-    client = Client.at("127.0.0.1:" + member.clients()).open();
+    client = member.client().open();
   }
 
   @AfterEach
@@ -65,7 +65,7 @@ class ExactRestoreTest {
   private void replaceMember() throws Exception {
     stop();
     member = member.startAgain(temp, "--data-dir=" + dir());
-    client = Client.at("127.0.0.1:" + member.clients()).open();
+    client = member.client().open();
   }
 
   private void backUp() {

@@ -40,7 +40,7 @@ class LeaseTtlTest {
   void start() throws Exception {
     target = Files.createDirectory(temp.resolve("backups"));
     member = TestMember.start(temp, "--data-dir=" + dir());
-    client = Client.at("127.0.0.1:" + member.clients()).open();
+    client = member.client().open();
     get(client.put("a", "1"));
     backUp();
   }
@@ -82,7 +82,7 @@ class LeaseTtlTest {
   private long restoredTtl(long revision, String... flags) throws Exception {
     UtlRun.ok(restore(revision, flags));
     try (TestMember restored = TestMember.start(temp, "--data-dir=" + dir());
-        Client reader = Client.at("127.0.0.1:" + restored.clients()).open()) {
+        Client reader = restored.client().open()) {
       return get(reader.leases().timeToLive(ID, false)).granted().toSeconds();
     }
   }
@@ -135,7 +135,7 @@ class LeaseTtlTest {
       store.clear(SystemTable.ENDED_LEASE);
     }
     member = member.startAgain(temp, "--data-dir=" + dir());
-    client = Client.at("127.0.0.1:" + member.clients()).open();
+    client = member.client().open();
     backUp();
     UtlRun.ok("backup", "verify", "--target=" + target);
     UtlRun.ok(restore(held + 1));

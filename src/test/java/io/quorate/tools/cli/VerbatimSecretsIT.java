@@ -34,7 +34,7 @@ class VerbatimSecretsIT {
   void everyToolLogsIn(String password) throws Exception {
     Files.writeString(temp.resolve("arguments"), "other");
     try (TestMember member = TestMember.start(temp, "--bcrypt-cost=4");
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       client
           .auth()
           .addUser("root", password)

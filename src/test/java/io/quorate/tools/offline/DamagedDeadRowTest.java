@@ -28,8 +28,7 @@ class DamagedDeadRowTest {
 
   private void withMember(Steps steps) throws Exception {
     try (TestMember member = TestMember.start(dir, "--data-dir=" + dir);
-        Client client =
-            Client.at("127.0.0.1:" + member.clients()).callTimeout(WaitLimit.MAX).open()) {
+        Client client = member.client().open()) {
       steps.run(client);
       assertThat(Stages.get(client.get("a")).orElseThrow().valueText()).isEqualTo("present");
       assertThat(member.member().failed()).isNotDone();

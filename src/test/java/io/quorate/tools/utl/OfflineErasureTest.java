@@ -23,7 +23,7 @@ class OfflineErasureTest extends UtlFixture {
   private static final String SECRET = "k4Jq8ZpT2vXw";
 
   private static void forget(TestMember member, boolean waits) {
-    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+    try (Client client = member.client().open()) {
       for (String value : List.of(SECRET, SECRET, SECRET, "rotated")) {
         client.put("key", value).toCompletableFuture().join();
       }
@@ -56,7 +56,7 @@ class OfflineErasureTest extends UtlFixture {
   @Test
   void erasesNothingIfTheStoreWasNeverCompacted() throws Exception {
     try (TestMember member = TestMember.start(dir, "--data-dir=" + dir);
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       client.put("key", SECRET).toCompletableFuture().join();
     }
     Path etcd = leaveFilesOfEtcd();
@@ -80,7 +80,7 @@ class OfflineErasureTest extends UtlFixture {
     assertThat(filesWithSecret()).isEmpty();
     assertThat(etcd).doesNotExist();
     try (TestMember again = member.startAgain(dir, "--data-dir=" + dir);
-        Client client = Client.at("127.0.0.1:" + again.clients()).open()) {
+        Client client = again.client().open()) {
       assertThat(client.put("other", "v").toCompletableFuture().join().revision()).isEqualTo(6);
     }
   }

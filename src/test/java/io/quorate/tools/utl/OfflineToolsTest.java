@@ -68,13 +68,13 @@ class OfflineToolsTest extends UtlFixture {
   }
 
   private static Optional<String> get(TestMember member, String key) {
-    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+    try (Client client = member.client().open()) {
       return client.get(key).toCompletableFuture().join().map(kv -> kv.valueText());
     }
   }
 
   private static void put(TestMember member, String key) {
-    try (Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+    try (Client client = member.client().open()) {
       client.put(key, "value").toCompletableFuture().join();
     }
   }
@@ -220,7 +220,7 @@ class OfflineToolsTest extends UtlFixture {
             "skip revisions .*\ntruncate the log at offset \\d+ of .*: all writes after entry \\d+"
                 + " are lost\ndone\n");
     try (TestMember member = start("default");
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       assertThat(get(member, "a")).contains("value");
       assertThat(get(member, "b")).isEmpty();
       assertThat(Ancestry.decode(Stages.get(client.maintenance().ancestry())).forks())
@@ -363,7 +363,7 @@ class OfflineToolsTest extends UtlFixture {
     assertThat(run("snapshot", "restore", snapshot.toString(), "--data-dir=" + dir)).isZero();
     long damaged;
     try (TestMember member = start("default");
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       damaged = Stages.get(client.put("damaged", "value")).revision();
       put(member, "a");
       Stages.get(client.maintenance().defragment());
@@ -375,7 +375,7 @@ class OfflineToolsTest extends UtlFixture {
     assertThat(err.toString()).contains("to read the intact rows");
     assertThat(run("force-new-cluster", dir.toString())).as(err.toString()).isZero();
     try (TestMember member = start("default");
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       assertThat(get(member, "a")).contains("value");
       assertThat(Ancestry.decode(Stages.get(client.maintenance().ancestry())).forks().getLast())
           .matches(fork -> fork.revision() == damaged + 1 && fork.skips());
@@ -386,7 +386,7 @@ class OfflineToolsTest extends UtlFixture {
   @Tag("tools")
   void reportsAnEntryThatCannotBeApplied() throws Exception {
     try (TestMember member = start("default");
-        Client client = Client.at("127.0.0.1:" + member.clients()).open()) {
+        Client client = member.client().open()) {
       client.cluster().add(List.of("http://127.0.0.1:1"), true).toCompletableFuture().join();
     }
     // No membership change may begin in a joint membership.
