@@ -42,7 +42,8 @@ class BackupSignalIT {
       }
       String endpoint = "--endpoints=127.0.0.1:" + member.clients();
       terminate(start(endpoint), this::hasSnapshot);
-      terminate(start(endpoint, "--every=1h"), () -> !halfParts().isEmpty());
+      // This job never exits, also if the test has missed its half part.
+      terminate(start(endpoint, "--every=1h"), () -> !halfParts().isEmpty() || hasBase());
 
       Process killed = start(endpoint, "--base-every=1ms");
       waitFor(killed, this::hasSnapshot);
@@ -80,7 +81,7 @@ class BackupSignalIT {
 
   private void terminate(Process process, BooleanSupplier busy) throws Exception {
     try {
-      waitFor(process, () -> busy.getAsBoolean() || hasReported());
+      waitFor(process, busy);
     } finally {
       process.destroy();
     }
@@ -90,10 +91,8 @@ class BackupSignalIT {
     assertThat(halfParts()).isEmpty();
   }
 
-  private boolean hasReported() {
-    return list(target.toFile()).anyMatch(file -> file.getName().endsWith(".base"))
-        && temp.resolve("output").toFile().length() > 0
-        && list(work.toFile()).findAny().isEmpty();
+  private boolean hasBase() {
+    return list(target.toFile()).anyMatch(file -> file.getName().endsWith(".base"));
   }
 
   private boolean hasSnapshot() {
