@@ -151,13 +151,13 @@ class FloodTest {
     assertThat(revert.err()).contains("space exceeded by events");
   }
 
-  /** Events have just over half of the bytes when they are closed, and pods go on to 104%. */
+  /** Events have just over half of the bytes when they are closed, and others go on to 107%. */
   private void closeEventsNarrowly() throws Exception {
     start("/registry/");
     IntStream.range(0, 52).forEach(i -> store.txn(creation(EVENTS + i)));
     IntStream.range(0, 35).forEach(i -> store.txn(creation(PODS + i)));
     await().until(() -> usage().contains("\"flood\""));
-    IntStream.range(35, 54).forEach(i -> store.txn(creation(PODS + i)));
+    IntStream.range(0, 19).forEach(i -> store.txn(creation("/registry/secrets/default/" + i)));
     await().until(() -> usage().contains("\"closed\":true"));
   }
 
@@ -167,6 +167,7 @@ class FloodTest {
     member.close();
     member = member.startAgain(dir, "--quota-backend-bytes=" + QUOTA_BYTES);
     await().until(() -> usage().contains("\"closed\":true"));
+    assertThat(doctor()).contains("new events");
   }
 
   @Test
