@@ -571,7 +571,10 @@ final class NodeAssembly {
 
     @Override
     public void onOffer(long leader, LeaderPriority.Offer offer) {
-      if (readiness.isServing() && state.hasCaughtUp() && diskSpace.hasRoom()) {
+      if (readiness.isServing()
+          && state.hasCaughtUp()
+          && diskSpace.hasRoom()
+          && !corruption.hasFinding()) {
         cluster.offerToLead(leader, offer);
       }
     }

@@ -340,6 +340,13 @@ final class SimCluster implements SimNode.Listener {
     }
   }
 
+  /** Ends all processes, and deletes their disks. */
+  void close() {
+    nodes().forEach(SimNode::kill);
+    time.close();
+    nodes().forEach(node -> node.disk().close());
+  }
+
   /** Ends all faults. */
   void heal() {
     swarm.endFaults();

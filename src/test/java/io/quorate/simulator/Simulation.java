@@ -99,9 +99,7 @@ final class Simulation {
           "%s%nat %.4f s: %s".formatted(e.getMessage(), cluster.time.now() / 1e9, cluster), e);
     } finally {
       cluster.stats.steps = cluster.time.steps();
-      cluster.nodes().forEach(SimNode::kill);
-      cluster.time.close();
-      cluster.nodes().forEach(node -> node.disk().close());
+      cluster.close();
       log.stop();
     }
     SimStats stats = cluster.stats;

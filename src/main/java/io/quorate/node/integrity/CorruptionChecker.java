@@ -113,6 +113,11 @@ public final class CorruptionChecker implements MetricsSource {
     return quarantined;
   }
 
+  /** Whether the scrub has stopped at damage, so that this member should not lead. */
+  public boolean hasFinding() {
+    return scrub.hasFinding();
+  }
+
   /** A read has met a damaged row, and has failed. The scrub finds out what that means. */
   public void readFailed(CorruptStoreException cause) {
     if (scrub.expedite() && !scrub.hasFinding()) {
@@ -159,6 +164,25 @@ public final class CorruptionChecker implements MetricsSource {
       case QUARANTINE -> quarantine(reason);
       case ALARM -> raiseAlarm(reason);
     }
+  }
+
+  /**
+   * Transfers leadership, if this member has it, to a voter among the {@code sound} members. A
+   * damaged store yields no snapshot, and the verdict may depend on a member that needs one.
+   */
+  void handOver(Set<Long> sound) {
+    if (state.isLeader()) {
+      requests
+          .upToDate(voters().stream().filter(sound::contains).toList())
+          .thenAccept(ready -> ready.stream().findFirst().ifPresent(this::transferTo));
+    }
+  }
+
+  private void transferTo(long voter) {
+    LOG.atWarn()
+        .addKeyValue("transferee-member-id", Long.toHexString(voter))
+        .log("transferring leadership because this member's store is damaged");
+    requests.transferLeadership(voter);
   }
 
   /** Ends the member, whose next start rebuilds the derived tables. */

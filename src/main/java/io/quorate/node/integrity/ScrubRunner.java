@@ -184,6 +184,9 @@ final class ScrubRunner implements MetricsSource {
         LOG.atError().addKeyValue("finding", finding.what()).log("the scrub has found damage");
       }
       checker.execute(verdict, finding.what());
+      if (verdict == Verdict.ASK_AGAIN) {
+        checker.handOver(Verdict.digests(answers).keySet());
+      }
     }
     reported = finding != null;
     steps.increment();
