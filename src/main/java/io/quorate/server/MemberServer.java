@@ -42,8 +42,11 @@ import org.slf4j.Logger;
 
 /** The lifecycle of a member: it starts and stops a {@link Node} and its {@link ClientPorts}. */
 public final class MemberServer implements RunningMember {
-  /** How long running calls may go on after a stop begins. */
-  private static final Duration STOP_GRACE = Duration.ofMillis(500);
+  /** How long running calls may go on after a stop begins. Writes wait for the next leader. */
+  private static final Duration STOP_GRACE = Duration.ofSeconds(2);
+
+  /** How long a stop waits for the fleet, and for the export of traces. */
+  private static final long CLOSE_MILLIS_MAX = 500;
 
   /** How long a member that is not ready runs without the circuit breaker on its heap. */
   private static final Duration UNGUARDED_MAX = Duration.ofSeconds(5);
@@ -251,7 +254,7 @@ public final class MemberServer implements RunningMember {
         fleet
             .stop()
             .toCompletableFuture()
-            .completeOnTimeout(null, STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS));
+            .completeOnTimeout(null, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS));
     // Leadership is transferred while running calls use their grace period.
     stops.add(
         node.cluster().transferLeadership().thenAccept(transferee -> {}).toCompletableFuture());
@@ -265,7 +268,7 @@ public final class MemberServer implements RunningMember {
                 .tracing()
                 .close()
                 .toCompletableFuture()
-                .completeOnTimeout(null, STOP_GRACE.toMillis(), TimeUnit.MILLISECONDS));
+                .completeOnTimeout(null, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS));
   }
 
   /**

@@ -51,7 +51,7 @@ public final class GrpcServer {
       throws IOException {
     RequestDispatcher.ServerState shared = newState(system, limits);
     shared.isWithdrawn = true;
-    shared.stopAccepting();
+    shared.stopCalls();
     return bind(system, at, MethodTable.builder().build(), routes, shared, clients);
   }
 
@@ -116,8 +116,9 @@ public final class GrpcServer {
   }
 
   /**
-   * Stops gracefully: accepts no new connections and calls, ends every stream with "server stopped"
-   * and sends GOAWAY. Calls that still run after {@code grace} get the same status. The stage
+   * Stops gracefully: accepts no new connections, ends every stream with "server stopped" and sends
+   * GOAWAY. Unary calls that a client has sent before it saw the GOAWAY are served, because clients
+   * do not retry a write. Those that still run after {@code grace} get the same status. The stage
    * completes when the last connection is closed, at the latest a second after {@code grace}.
    */
   public synchronized CompletionStage<Void> stop(Duration grace) {
@@ -128,16 +129,14 @@ public final class GrpcServer {
   }
 
   private CompletionStage<Void> stopOnce(Duration grace) {
-    shared.stopAccepting();
     shared.stopStreams();
     Cancellable stopPending =
-        system.scheduler().scheduleOnce(grace, () -> shared.pending().stop(), system.dispatcher());
+        system.scheduler().scheduleOnce(grace, shared::stopCalls, system.dispatcher());
     return server
         .stop(grace)
         .handle((done, error) -> {
           stopPending.cancel();
-          shared.stopStreams();
-          shared.pending().stop();
+          shared.stopCalls();
           return null;
         });
   }

@@ -26,6 +26,7 @@ final class RequestDispatcher implements HttpHandler {
     private final PendingCalls pending;
     private final Set<StreamingServerCall> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
+    private volatile boolean stopped;
     volatile boolean isWithdrawn;
 
     ServerState(GrpcLimits limits, PendingCalls pending) {
@@ -46,18 +47,21 @@ final class RequestDispatcher implements HttpHandler {
       return streams;
     }
 
-    /** Refuses all new calls from this moment on. */
-    void stopAccepting() {
-      stopping = true;
-    }
-
     boolean isStopping() {
       return stopping;
     }
 
-    /** Ends every streaming call with a status. */
+    /** Ends every streaming call with a status, also those that begin later. */
     void stopStreams() {
+      stopping = true;
       streams.forEach(StreamingServerCall::stop);
+    }
+
+    /** Ends every call with a status, and refuses new ones. */
+    void stopCalls() {
+      stopped = true;
+      stopStreams();
+      pending.stop();
     }
   }
 
@@ -139,7 +143,7 @@ final class RequestDispatcher implements HttpHandler {
           Code.INTERNAL,
           "Received a HEADERS frame with :method \"" + head.method() + "\" which should be POST");
     }
-    if (shared.isStopping()) {
+    if (shared.stopped) {
       return refuse(exchange, type, 200, STOPPED.code(), STOPPED.text());
     }
     MethodTable.Method method = methods.find(head.target());

@@ -1,5 +1,6 @@
 package io.quorate.net.grpc;
 
+import static io.quorate.net.grpc.TestMessages.framed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -29,6 +30,8 @@ class GrpcServerStopTest {
         new TestServer(
             MethodTable.builder()
                 .unary("t.T", "Hold", (c, a, o, n, reply) -> held.add(reply))
+                .unary("t.T", "Echo", (c, a, o, n, reply) -> reply.ok(framed(a, o, n)))
+                .bidiStream("t.T", "Talk", (c, out) -> new TestStreamHandler(out, message -> {}))
                 .build());
   }
 
@@ -53,6 +56,22 @@ class GrpcServerStopTest {
     held.remove().ok(FramedMessage.ofEncoded(new byte[5], 5));
     assertThat(call.status().isOk()).isTrue();
     stopped.join();
+  }
+
+  @Test
+  void aCallThatCrossesTheGoAwayIsServedButAStreamIsNot() throws Exception {
+    try (RawHttp2 client = new RawHttp2(server.port())) {
+      assertThat(echo(client)).isEqualTo("0");
+      CompletableFuture<Void> stopped = stop(Duration.ofHours(1));
+      assertThat(client.next().response().end).isEqualTo("goaway " + Integer.MAX_VALUE);
+      assertThat(echo(client.next())).isEqualTo("0");
+      assertThat(client.next().headers(false, "/t.T/Talk").status()).isEqualTo("14");
+      assertThat(stopped).isNotDone();
+    }
+  }
+
+  private static String echo(RawHttp2 client) throws Exception {
+    return client.headers(false, "/t.T/Echo").data(true, RawHttp2.grpc(0, new byte[1])).status();
   }
 
   @Test
