@@ -27,6 +27,7 @@ public final class ProgressBar implements AutoCloseable {
   private final String what;
   private Progress.Task task;
   private long beginNanos;
+  private long tickNanos;
   private long lastNanos;
 
   /**
@@ -39,6 +40,7 @@ public final class ProgressBar implements AutoCloseable {
     this.task = new Progress.Task(what, 0, 0, false);
     this.nanoTime = nanoTime;
     this.beginNanos = nanoTime.getAsLong();
+    this.tickNanos = beginNanos;
     this.lastNanos = beginNanos;
   }
 
@@ -91,8 +93,9 @@ public final class ProgressBar implements AutoCloseable {
     long now = nanoTime.getAsLong();
     Progress.Task next = Objects.requireNonNullElse(progress.sample().task(), task);
     if (!next.name().equals(task.name()) || next.done() < task.done()) {
-      beginNanos = now;
+      beginNanos = tickNanos;
     }
+    tickNanos = now;
     task = next;
     if (ended.getCount() == 0
         || now - lastNanos < (to.isRewritten() ? PAUSE_NANOS : Progress.INTERVAL.toNanos())) {

@@ -63,7 +63,18 @@ class ProgressBarTest {
       bar.tick();
     }
     assertThat(text.toString().lines())
-        .containsExactly("restoring 10.0 MiB, 1.0 MiB/s", "verifying, 8 s so far");
+        .containsExactly("restoring 10.0 MiB, 1.0 MiB/s", "verifying, 9 s so far");
+  }
+
+  @Test
+  void measuresTheRateOfANewTaskFromThePreviousTick() {
+    ProgressBar bar = bar(false);
+    now += TimeUnit.SECONDS.toNanos(9);
+    bar.tick();
+    now += TimeUnit.SECONDS.toNanos(1);
+    bar.progress().reportBytes("verifying", 3 << 20, 0);
+    bar.tick();
+    assertThat(text.toString().lines()).containsExactly("verifying 3.0 MiB, 3.0 MiB/s");
   }
 
   @Test
