@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 /** A damaged store yields no snapshot, so its member must not lead while it awaits a verdict. */
 class DamagedLeaderTest {
   private static final int SECONDS = 20;
+  private static final int STARTS_MAX = 100;
 
   @Test
   void leavesLeadershipToASoundMemberDespiteItsPriority() {
@@ -20,7 +21,8 @@ class DamagedLeaderTest {
   }
 
   private static void restartWithPriority(SimCluster cluster, SimNode node, int priority) {
-    while (node.node().leaderPriority() != priority) {
+    for (int starts = 0; node.node().leaderPriority() != priority; starts++) {
+      assertThat(starts).as("starts that drew another priority").isLessThan(STARTS_MAX);
       node.crash();
       node.start();
       cluster.await("a start", SECONDS, node::isReady);
