@@ -68,6 +68,7 @@ final class ClientPorts {
   private final List<PlainPort> plainPorts = new ArrayList<>();
   private final RedirectInterceptor redirects;
   private final PendingChecks checks = new PendingChecks();
+  private final CompletableFuture<Void> firstRead = new CompletableFuture<>();
 
   ClientPorts(Node node, CallContext callContext, Fleet fleet, HealthService health) {
     this.node = node;
@@ -84,8 +85,22 @@ final class ClientPorts {
   /** Sends away the clients that another member would serve better. */
   void checkAvailability() {
     node.availability().check();
+    endStartUnlessBehind();
     if (node.availability().state() != Availability.State.SERVING) {
       allServers().forEach(server -> server.endStreams(redirects::refusalOfStream));
+    }
+  }
+
+  /**
+   * As with etcd, clients are not answered before the member has caught up, so they keep using its
+   * peers. If it cannot catch up, and no peer serves, they are admitted to learn the reason.
+   */
+  private void endStartUnlessBehind() {
+    Availability.State state = node.availability().state();
+    if (firstRead.isDone()
+        && state != Availability.State.LAGGING
+        && state != Availability.State.WITHDRAWN) {
+      servers.forEach(GrpcServer::endStart);
     }
   }
 
@@ -176,7 +191,7 @@ final class ClientPorts {
     HttpRoutes routes = all.withAccess(new HttpAccess(settings.origins(), settings.hosts()));
     HttpRoutes routesOnGrpcPort = settings.listen().isEmpty() ? routes : HttpRoutes.NONE;
     for (HttpServer.Endpoint at : endpoints(config.urls().listenClient(), tls)) {
-      servers.add(GrpcServer.bind(system, at, table, routesOnGrpcPort, limits, clients));
+      servers.add(GrpcServer.bindStarting(system, at, table, routesOnGrpcPort, limits, clients));
       notePlain(at, servers.getLast(), settings.listen().isEmpty() ? "grpc+http" : "grpc");
     }
     for (HttpServer.Endpoint at : endpoints(settings.listen(), tls)) {
@@ -191,6 +206,12 @@ final class ClientPorts {
     for (HttpServer.Endpoint at : endpoints(metrics, tls)) {
       httpServers.add(GrpcServer.bind(system, at, none, http.metricsRoutes(), ofMetrics, clients));
     }
+    node.requests()
+        .readIndex()
+        .whenComplete((confirmed, failure) -> {
+          firstRead.complete(null);
+          endStartUnlessBehind();
+        });
   }
 
   private static void writeInternalErrors(MetricsText page) {

@@ -2,12 +2,19 @@ package io.quorate.server;
 
 import static io.quorate.testkit.Stages.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Client;
 import io.quorate.client.Cluster;
+import io.quorate.net.grpc.RawHttp2;
+import io.quorate.node.Availability;
 import io.quorate.tools.utl.UtlRun;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -122,6 +129,23 @@ class LostQuorumTest {
       assertThat(get(check).statusCode()).isEqualTo(503);
       assertThat(get(check).body())
           .contains("linearizable_read failed: etcdserver: server stopped");
+    }
+  }
+
+  @Test
+  void sendsNoSettingsToClientsBeforeItHasCaughtUp() throws Exception {
+    try (TestMember member = TestMember.start(dir);
+        Client client = client(member)) {
+      get(client.cluster().add(NOBODY, false));
+    }
+    // Its first read would time out after minutes.
+    try (TestMember member = TestMember.startUnready(dir, "--election-timeout=50000");
+        Socket client = new Socket(InetAddress.getLoopbackAddress(), member.clients())) {
+      client.getOutputStream().write(RawHttp2.PREFACE);
+      client.getOutputStream().write(RawHttp2.encode(Http2FrameTypes.SETTINGS, 0, 0));
+      assertThat(get(fetch(member, "/metrics")).statusCode()).isEqualTo(200);
+      client.setSoTimeout((int) Availability.INTERVAL.multipliedBy(10).toMillis());
+      assertThatThrownBy(client.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
     }
   }
 

@@ -41,6 +41,20 @@ public final class GrpcServer {
     return bind(system, at, methods, routes, newState(system, limits), clients);
   }
 
+  /** Like {@link #bind}, but the connections of gRPC clients wait for {@link #endStart}. */
+  public static GrpcServer bindStarting(
+      ActorSystem system,
+      HttpServer.Endpoint at,
+      MethodTable methods,
+      HttpRoutes routes,
+      GrpcLimits limits,
+      ClientConnections clients)
+      throws IOException {
+    RequestDispatcher.ServerState shared = newState(system, limits);
+    shared.isStarting = true;
+    return bind(system, at, methods, routes, shared, clients);
+  }
+
   /** Listens for {@code routes} alone. It is withdrawn, and refuses the calls of tools, too. */
   public static GrpcServer bindWithdrawn(
       ActorSystem system,
@@ -111,7 +125,16 @@ public final class GrpcServer {
   public void setWithdrawn(boolean isWithdrawn) {
     shared.isWithdrawn = isWithdrawn;
     if (isWithdrawn) {
+      endStart();
       server.disconnect();
+    }
+  }
+
+  /** Answers the connections that have waited since {@link #bindStarting}, and all later ones. */
+  public void endStart() {
+    if (shared.isStarting) {
+      shared.isStarting = false;
+      server.greet();
     }
   }
 

@@ -28,6 +28,7 @@ final class RequestDispatcher implements HttpHandler {
     private volatile boolean stopping;
     private volatile boolean stopped;
     volatile boolean isWithdrawn;
+    volatile boolean isStarting;
 
     ServerState(GrpcLimits limits, PendingCalls pending) {
       this.limits = limits;
@@ -115,6 +116,11 @@ final class RequestDispatcher implements HttpHandler {
   @Override
   public boolean isWithdrawn() {
     return shared.isWithdrawn;
+  }
+
+  @Override
+  public boolean isStarting() {
+    return shared.isStarting;
   }
 
   @Override

@@ -47,6 +47,7 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
   /** Messages of other threads. */
   private enum Signal {
     READY,
+    GREET,
     SHUT_DOWN,
     DISCONNECT,
     ABORT
@@ -78,6 +79,11 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
     /** Closes the connection once its exchanges are complete. */
     void shutDown() {
       signals.invoke(Signal.SHUT_DOWN);
+    }
+
+    /** Selects the protocol of a connection that has waited for its server. */
+    void greet() {
+      signals.invoke(Signal.GREET);
     }
 
     /** See {@link HttpConnection#disconnect}. */
@@ -209,6 +215,12 @@ final class ConnectionStage extends GraphStage<FlowShape<ByteString, ByteString>
       HttpConnection connection = channel.connection();
       switch (signal) {
         case READY -> {}
+        case GREET -> {
+          if (connection == null) {
+            ready.suppressWakeups();
+            channel.receive(ByteString.emptyByteString());
+          }
+        }
         case SHUT_DOWN -> {
           if (connection == null) {
             var _ = channel.close();

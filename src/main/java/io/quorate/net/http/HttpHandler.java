@@ -31,6 +31,14 @@ public interface HttpHandler {
     return false;
   }
 
+  /**
+   * Whether clients of HTTP/2 that wait for the server's settings do not get them yet, so that a
+   * client of gRPC uses its other endpoints. {@link HttpServer#greet} must follow the change.
+   */
+  default boolean isStarting() {
+    return false;
+  }
+
   /** Whether a request is for health checks, metrics or the like. */
   default boolean isForOperators(RequestHead head) {
     return false;

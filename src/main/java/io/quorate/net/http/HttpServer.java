@@ -163,6 +163,11 @@ public final class HttpServer {
     return listener.address();
   }
 
+  /** Looks again at the connections that have waited while the handler was starting. */
+  public void greet() {
+    connections.open.forEach(ConnectionStage.Control::greet);
+  }
+
   /** Closes the open connections without the responses that they wait for. */
   public void disconnect() {
     connections.open.forEach(ConnectionStage.Control::disconnect);

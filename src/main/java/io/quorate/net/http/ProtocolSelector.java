@@ -55,16 +55,20 @@ final class ProtocolSelector extends ByteToMessageDecoder {
         return;
       }
     }
-    if (!context.handler().isWithdrawn() || admitDirect(ctx, in.slice())) {
+    if (admitsHttp2(ctx, in.slice())) {
       ctx.pipeline().addLast(Http2ServerHandler.create(context)).remove(this);
     }
   }
 
   /**
-   * Waits for the client's settings, and closes the connection unless it is a direct one. Without
-   * the server's settings, a client of gRPC sends no call on it.
+   * Without the server's settings, a client of gRPC sends no call. A withdrawn server closes its
+   * connection, and a starting one lets it wait. Both admit a direct connection.
    */
-  private static boolean admitDirect(ChannelHandlerContext ctx, ByteBuf in) {
+  private boolean admitsHttp2(ChannelHandlerContext ctx, ByteBuf in) {
+    boolean isWithdrawn = context.handler().isWithdrawn();
+    if (!isWithdrawn && !context.handler().isStarting()) {
+      return true;
+    }
     if (in.readableBytes() < SETTINGS_OFFSET) {
       return false;
     }
@@ -77,8 +81,12 @@ final class ProtocolSelector extends ByteToMessageDecoder {
         return true;
       }
     }
-    var _ = ctx.close();
-    return false;
+    if (isWithdrawn) {
+      var _ = ctx.close();
+      return false;
+    }
+    // A client that sends more does not wait, and its input must not pile up here.
+    return in.readableBytes() > end + Http2CodecUtil.WINDOW_UPDATE_FRAME_LENGTH;
   }
 
   /** Counts each field as it is parsed, since a short one takes many times its length. */

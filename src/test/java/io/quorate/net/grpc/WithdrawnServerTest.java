@@ -29,10 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What clients and operators observe while a server is withdrawn. */
+/** What clients and operators observe while a server is withdrawn, or starts. */
 class WithdrawnServerTest {
   private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
   private static final int SETTINGS = 4;
+  private static final int MAX_HEADER_LIST_SIZE = 6;
 
   private final Queue<UnaryReply> held = new ConcurrentLinkedQueue<>();
   private final Queue<HttpRoutes.Reply> probes = new ConcurrentLinkedQueue<>();
@@ -95,6 +96,36 @@ class WithdrawnServerTest {
         socket.getOutputStream().write(each);
       }
       assertThat(socket.getInputStream().read() >= 0).isEqualTo(isAnswered);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aStartingServerAnswersOnlyClientsThatDoNotWait(boolean withdraws) throws Exception {
+    GrpcServer starting =
+        GrpcServer.bindStarting(
+            server.system(),
+            HttpServer.Endpoint.plain(new InetSocketAddress("127.0.0.1", 0)),
+            MethodTable.builder().build(),
+            HttpRoutes.NONE,
+            GrpcLimits.defaults(),
+            server.clients());
+    int port = ((InetSocketAddress) starting.address()).getPort();
+    try (RawHttp2 waiting = new RawHttp2(port);
+        RawHttp2 direct = new RawHttp2(port, HexFormat.of().parseHex("f07100000001"));
+        RawHttp2 hasty = new RawHttp2(port)) {
+      direct.setting(MAX_HEADER_LIST_SIZE);
+      assertThat(hasty.headers(true, "/t.T/None").status()).isEqualTo("12");
+      if (withdraws) {
+        starting.setWithdrawn(true);
+        waiting.awaitClose();
+        assertThat(waiting.hasSetting(MAX_HEADER_LIST_SIZE)).isFalse();
+      } else {
+        starting.endStart();
+        assertThat(waiting.setting(MAX_HEADER_LIST_SIZE)).isPositive();
+      }
+    } finally {
+      Stages.get(starting.stop(Duration.ZERO));
     }
   }
 
