@@ -19,16 +19,10 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Benchmarks Quorate, and etcd if --etcd or --peers is set, with the same requests on the",
-      "same machine in interleaved rounds. Prints the medians as a Markdown table, and writes",
-      "the table and a page with plots.",
+      "same machine in interleaved rounds. Prints and saves the medians as a Markdown table.",
       ""
     },
-    subcommands = {
-      SteadyScenario.class,
-      IdleScenario.class,
-      FailoverScenario.class,
-      LargeStoreScenario.class
-    },
+    subcommands = {SteadyScenario.class, IdleScenario.class, LargeStoreScenario.class},
     footer = {
       "",
       "The exit status is 0 after a complete run, 1 if a request failed or a rate is below"
@@ -65,10 +59,15 @@ public final class BenchMain extends Benchmark {
       names = "--only",
       paramLabel = "CASES",
       description = {
-        "comma-separated: young (cold start), put-1, put-100, put-1000, get-l-1,"
-            + " get-l-100, get-s-1000,",
-        "list-1000, list-1000-l, txn-10, watch, lease, connect, mixed-20, beside-lists,",
-        "beside-streams, beside-values; default: all"
+        "comma-separated cases; default: all",
+        "young: the first 1,000 puts after a start",
+        "put-1, put-100, put-1000: so many clients write 256 bytes",
+        "get-l-1, get-l-100, get-s-1000: linearizable and serializable gets",
+        "list-1000, list-1000-l: serializable and linearizable lists of 1,000 keys",
+        "txn-10: transactions of ten puts",
+        "watch: events for 10,000 watches; CPU is per write",
+        "lease: renewals",
+        "connect: a new connection for each get"
       })
   private String only = "";
 

@@ -131,8 +131,7 @@ abstract class Benchmark implements Callable<Integer> {
     }
     spec.commandLine().getOut().print(MarkdownReport.of(results));
     spec.commandLine().getOut().flush();
-    folder.write(results);
-    progress.print("tables and plots: " + folder.path());
+    progress.print("saved as " + folder.write(results));
     if (!results.failures().isEmpty()) {
       throw new IOException(String.join("; ", results.failures()));
     }

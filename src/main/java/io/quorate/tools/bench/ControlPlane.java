@@ -91,19 +91,19 @@ final class ControlPlane implements AutoCloseable {
   private final CompletableFuture<String> failure = new CompletableFuture<>();
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final Random random = new Random(1);
-  private final byte[] noise = new byte[16 << 10];
+  private final byte[] noise;
   private volatile long seen;
 
-  ControlPlane(List<ChannelSettings> members, int objects) {
-    this(members, objects, error -> false);
-  }
-
   /** Continues after the errors that {@code isTolerated} accepts, and opens such watches again. */
-  ControlPlane(List<ChannelSettings> members, int objects, Predicate<Throwable> isTolerated) {
+  ControlPlane(
+      List<ChannelSettings> members,
+      int objects,
+      boolean isCompressible,
+      Predicate<Throwable> isTolerated) {
     this.isTolerated = isTolerated;
     this.servers = new Connections(members, SERVERS);
     this.modRevisions = new AtomicLongArray(objects);
-    random.nextBytes(noise);
+    this.noise = Loads.noise(16 << 10, isCompressible);
   }
 
   /** Creates the objects, and the first lease. Blocks. */

@@ -67,9 +67,6 @@ final class LargeStore implements AutoCloseable {
   /** A prime above every number of keys, so its multiples visit each key once. */
   private static final long SCATTERED = 2_654_435_761L;
 
-  /** Three random bits in each byte shrink about 2.5 times, as pods in production do. */
-  private static final int COMPRESSIBLE_MASK = 0b111;
-
   private static final ByteString FIRST = ByteString.copyFromUtf8(Loads.OBJECTS);
   private static final ByteString END = ByteString.copyFromUtf8(Loads.OBJECTS + "~");
 
@@ -123,14 +120,10 @@ final class LargeStore implements AutoCloseable {
   private PutRequest put(long number) {
     // With a single size, the results would depend on whether it shrinks to just below a page.
     int spread = isCompressible ? Math.min(valueBytes / 2, VALUE_BYTES_MAX - valueBytes) : 0;
-    byte[] value = new byte[valueBytes + ThreadLocalRandom.current().nextInt(-spread, spread + 1)];
-    ThreadLocalRandom.current().nextBytes(value);
-    for (int i = 0; isCompressible && i < value.length; i++) {
-      value[i] = (byte) ('0' + (value[i] & COMPRESSIBLE_MASK));
-    }
+    int bytes = valueBytes + ThreadLocalRandom.current().nextInt(-spread, spread + 1);
     return PutRequest.newBuilder()
         .setKey(Loads.objectKey(number))
-        .setValue(ByteString.copyFrom(value))
+        .setValue(ByteString.copyFrom(Loads.noise(bytes, isCompressible)))
         .build();
   }
 

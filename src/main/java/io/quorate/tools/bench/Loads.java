@@ -69,10 +69,14 @@ final class Loads {
     return put(channel, randomKey());
   }
 
-  /** Writes or reads a random key, at random. */
-  static Load putsAndGets() {
-    return calls(
-        channel -> ThreadLocalRandom.current().nextBoolean() ? putRandom(channel) : read(channel));
+  /** Random bytes, or text that shrinks about 2.5 times, as pods in production do. */
+  static byte[] noise(int bytes, boolean isCompressible) {
+    byte[] value = new byte[bytes];
+    ThreadLocalRandom.current().nextBytes(value);
+    for (int i = 0; isCompressible && i < bytes; i++) {
+      value[i] = (byte) ('0' + (value[i] & 0b111));
+    }
+    return value;
   }
 
   /** Writes {@code count} keys, which follow a random one, in a transaction. */

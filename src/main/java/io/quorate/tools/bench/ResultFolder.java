@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 record ResultFolder(Path path, boolean isNew) {
   private static final String TABLES = "results.md";
-  private static final String PAGE = "results.html";
   private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
   /**
@@ -38,10 +37,9 @@ record ResultFolder(Path path, boolean isNew) {
     return new ResultFolder(Files.createDirectories(path).toAbsolutePath(), isNew);
   }
 
-  /** Writes the tables and the page with plots. */
-  void write(Results results) throws IOException {
-    Files.writeString(path.resolve(TABLES), MarkdownReport.of(results));
-    Files.writeString(path.resolve(PAGE), ResultPage.of(results));
+  /** Writes the tables, and returns their file. */
+  Path write(Results results) throws IOException {
+    return Files.writeString(path.resolve(TABLES), MarkdownReport.of(results));
   }
 
   /** Deletes the folder if the run has created it and left nothing there. */

@@ -1,7 +1,6 @@
 package io.quorate.tools.bench;
 
 import java.util.List;
-import org.HdrHistogram.Histogram;
 
 /**
  * The results of a run.
@@ -28,9 +27,8 @@ record Results(
    * The turns of a server in a case.
    *
    * @param turns the figures of each turn; none if one has failed
-   * @param latencies the latencies of all turns
    */
-  record Turns(List<Figures> turns, Histogram latencies) {
+  record Turns(List<Figures> turns) {
     Figures median() {
       return Figures.median(turns);
     }
@@ -46,7 +44,7 @@ record Results(
   }
 
   /** A case, with the turns of each server. */
-  record Row(String name, String meaning, List<Turns> servers) {}
+  record Row(String name, List<Turns> servers) {}
 
   /** A figure of which less is better, for each server; NaN if unknown. */
   record Total(String name, List<Double> values) {}

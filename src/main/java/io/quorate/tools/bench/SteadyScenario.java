@@ -40,6 +40,11 @@ final class SteadyScenario extends Scenario {
   private int objects = 10_000;
 
   @Option(
+      names = "--compressible",
+      description = "write values that compress like pods, not random bytes")
+  private boolean isCompressible;
+
+  @Option(
       names = "--windows",
       paramLabel = "N",
       description = "number of windows; default: ${DEFAULT-VALUE}")
@@ -67,14 +72,15 @@ final class SteadyScenario extends Scenario {
   Fact load() {
     return new Fact(
         "load",
-        "%d writes per second to %d objects, %d windows of %d s"
-            .formatted(writes, objects, windows, seconds));
+        "%d writes per second to %d %sobjects, %d windows of %d s"
+            .formatted(writes, objects, isCompressible ? "compressible " : "", windows, seconds));
   }
 
   @Override
   void run(MeasuredCluster cluster, Collector collector) throws IOException {
     List<Map<String, Double>> all = new ArrayList<>();
-    try (ControlPlane plane = new ControlPlane(cluster.clientSettings(), objects)) {
+    try (ControlPlane plane =
+        new ControlPlane(cluster.clientSettings(), objects, isCompressible, error -> false)) {
       collector.time("create the objects", () -> plane.prepare(collector));
       plane.start(writes, Duration.ofSeconds(seconds), collector);
       for (int window = 1; window <= windows; window++) {
@@ -91,6 +97,7 @@ final class SteadyScenario extends Scenario {
   private Map<String, Double> measureWindow(MeasuredCluster cluster, ControlPlane plane)
       throws IOException {
     double cpu = cluster.cpuSeconds();
+    double written = MeasuredCluster.writtenMebibytes();
     sleep(Duration.ofSeconds(seconds));
     plane.check();
     Map<String, Double> figures = new LinkedHashMap<>();
@@ -107,6 +114,7 @@ final class SteadyScenario extends Scenario {
         });
     figures.put("CPU, % of a core", (cluster.cpuSeconds() - cpu) * 100 / seconds);
     figures.put("anonymous memory, MiB", cluster.anonymousMebibytes());
+    figures.put("written to disk, MiB/s", (MeasuredCluster.writtenMebibytes() - written) / seconds);
     return figures;
   }
 }

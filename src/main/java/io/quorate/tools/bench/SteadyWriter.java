@@ -24,17 +24,14 @@ final class SteadyWriter implements AutoCloseable {
    *
    * @param p99Millis the 99th percentile of the latency of those that succeeded
    * @param maxMillis the highest of these latencies
-   * @param gapSeconds the longest time between two that succeeded
    * @param failed how many failed
    */
-  record Window(double p99Millis, double maxMillis, double gapSeconds, long failed) {}
+  record Window(double p99Millis, double maxMillis, long failed) {}
 
   private final GrpcChannel channel;
   private final Function<GrpcChannel, CompletionStage<?>> write;
   private final Thread sender;
   private final Histogram latencies = Load.newHistogram();
-  private long lastSuccessNanos = System.nanoTime();
-  private long gapNanos;
   private long failed;
   private long awaitedDueNanos;
   private CompletableFuture<Boolean> awaited = new CompletableFuture<>();
@@ -79,10 +76,7 @@ final class SteadyWriter implements AutoCloseable {
       failed++;
       return;
     }
-    long now = System.nanoTime();
-    latencies.recordValue(now - dueNanos);
-    gapNanos = Math.max(gapNanos, now - lastSuccessNanos);
-    lastSuccessNanos = now;
+    latencies.recordValue(System.nanoTime() - dueNanos);
     if (dueNanos - awaitedDueNanos >= 0) {
       awaited.complete(true);
     }
@@ -102,12 +96,8 @@ final class SteadyWriter implements AutoCloseable {
     synchronized (this) {
       Window window =
           new Window(
-              latencies.getValueAtPercentile(99) / 1e6,
-              latencies.getMaxValue() / 1e6,
-              gapNanos / 1e9,
-              failed);
+              latencies.getValueAtPercentile(99) / 1e6, latencies.getMaxValue() / 1e6, failed);
       latencies.reset();
-      gapNanos = 0;
       failed = 0;
       return window;
     }

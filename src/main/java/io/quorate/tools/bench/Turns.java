@@ -48,8 +48,7 @@ final class Turns {
    * @param startSeconds the time from the start of the members to the first answer, if they are new
    * @param startCpuSeconds their CPU time until then
    */
-  private record Measured(
-      Figures figures, Histogram latencies, double startSeconds, double startCpuSeconds) {}
+  private record Measured(Figures figures, double startSeconds, double startCpuSeconds) {}
 
   Turns(Plan plan, RunningClusters clusters, ProgressLine progress) {
     this.plan = plan;
@@ -152,7 +151,7 @@ final class Turns {
       double seconds = (System.nanoTime() - begin) / 1e9;
       double cpu = cluster.cpuSeconds();
       Measured measured = warm(cluster, BenchCase.COLD_START, label);
-      return new Measured(measured.figures(), measured.latencies(), seconds, cpu);
+      return new Measured(measured.figures(), seconds, cpu);
     } finally {
       clusters.stop(cluster);
     }
@@ -199,17 +198,15 @@ final class Turns {
             latencies.getValueAtPercentile(50) / NANOS_PER_MILLI,
             latencies.getValueAtPercentile(99) / NANOS_PER_MILLI,
             cpu * MICROS / seen.requests());
-    return new Measured(figures, latencies, Double.NaN, Double.NaN);
+    return new Measured(figures, Double.NaN, Double.NaN);
   }
 
   private Row row(BenchCase subject, List<List<Measured>> seen) {
     List<Results.Turns> servers = new ArrayList<>();
     for (List<Measured> turns : seen) {
-      Histogram latencies = Load.newHistogram();
-      turns.forEach(each -> latencies.add(each.latencies()));
-      servers.add(new Results.Turns(turns.stream().map(Measured::figures).toList(), latencies));
+      servers.add(new Results.Turns(turns.stream().map(Measured::figures).toList()));
     }
-    Row row = new Row(subject.name(), subject.meaning(), servers);
+    Row row = new Row(subject.name(), servers);
     progress.print(FigureTable.summary(row, serverNames()));
     return row;
   }

@@ -41,15 +41,14 @@ class BenchMainIT {
             "--rounds=1",
             "--scale=0.001",
             "--only=put-1,list-1000");
-    assertThat(err.toString()).contains("put-1: Quorate ").contains("tables and plots: ");
+    assertThat(err.toString()).contains("put-1: Quorate ").contains("saved as ");
     assertThat(status).isZero();
     assertThat(out.toString().lines())
         .anyMatch(line -> line.matches("\\| list-1000 \\| [0-9,.]+ \\| .* \\|"))
         .anyMatch(line -> line.startsWith("| anonymous memory afterwards"));
     assertThat(Files.readString(results.resolve("results.md"))).isEqualTo(out.toString());
     try (Stream<Path> files = Files.list(results)) {
-      assertThat(files.map(each -> each.getFileName().toString()))
-          .containsExactlyInAnyOrder("results.md", "results.html");
+      assertThat(files.map(each -> each.getFileName().toString())).containsExactly("results.md");
     }
   }
 
@@ -70,7 +69,6 @@ class BenchMainIT {
     assertThat(Files.readAllLines(results.resolve("results.md")))
         .anyMatch(line -> line.matches("\\| young \\| – \\| [0-9,]+ \\| – \\| .*"))
         .anyMatch(line -> line.startsWith(failure));
-    assertThat(Files.readString(results.resolve("results.html"))).contains(failure);
   }
 
   private List<String> figuresOf(String... args) {
@@ -98,15 +96,12 @@ class BenchMainIT {
                 "steady",
                 "--members=1",
                 "--objects=50",
+                "--compressible",
                 "--writes=20",
                 "--windows=1",
                 "--seconds=2"))
-        .contains("p99 of writes, ms", "p50 of watch events, ms", "anonymous memory, MiB");
-  }
-
-  @Test
-  void measuresAFailover() {
-    assertThat(figuresOf("failover", "--kills=1")).contains("longest outage of writes, s");
+        .contains("p99 of writes, ms", "p50 of watch events, ms", "anonymous memory, MiB")
+        .contains("written to disk, MiB/s");
   }
 
   @Test
@@ -134,7 +129,6 @@ class BenchMainIT {
         "--rounds=x | Invalid value for option '--rounds': 'x' is not an int",
         "--scale=NaN | --scale must be positive and at most 100.0, not NaN",
         "--only=put-1,pit | --only has pit, which is not one of young, put-1,",
-        "failover --members=2 | --members is 3 to 7, not 2",
         "rest --seconds=0 | --seconds is 1 to 3600, not 0",
         "large --only=lost | --only has lost, which is not one of get, count, list,",
         "--unknown | Unknown option: '--unknown'",

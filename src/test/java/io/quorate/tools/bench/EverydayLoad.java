@@ -26,6 +26,7 @@ public final class EverydayLoad implements AutoCloseable {
         new ControlPlane(
             members,
             objects,
+            false,
             error -> {
               errors.accept(error);
               return true;

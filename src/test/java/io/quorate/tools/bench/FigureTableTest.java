@@ -6,25 +6,21 @@ import io.quorate.tools.bench.Results.Row;
 import io.quorate.tools.bench.Results.Total;
 import java.util.Arrays;
 import java.util.List;
-import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class FigureTableTest {
   private static final Figures SLOW = new Figures(1_732.4, 0.51, 1.3, 458);
   private static final Figures FAST = new Figures(3_464.8, 0.255, 12.6, 229);
 
-  /** A server with these turns, whose answers took 1 ms. */
   static Results.Turns turns(Figures... figures) {
-    Histogram latencies = Load.newHistogram();
-    latencies.recordValue(1_000_000);
-    return new Results.Turns(Arrays.asList(figures), latencies);
+    return new Results.Turns(Arrays.asList(figures));
   }
 
   static Results comparison(Results.Turns etcd, Results.Turns quorate) {
     return new Results(
         List.of(),
         List.of("etcd", "Quorate"),
-        List.of(new Row("put-1", "a <write>", List.of(etcd, quorate))),
+        List.of(new Row("put-1", List.of(etcd, quorate))),
         List.of(new Total("memory, MiB", List.of(200.0, 300.0))),
         List.of());
   }
@@ -51,7 +47,7 @@ class FigureTableTest {
         new Results(
             List.of(),
             List.of("Quorate"),
-            List.of(new Row("put-1", "", List.of(turns(FAST)))),
+            List.of(new Row("put-1", List.of(turns(FAST)))),
             List.of(new Total("memory", List.of(Double.NaN))),
             List.of());
     assertThat(FigureTable.ofCases(alone).columns())

@@ -3,7 +3,6 @@ package io.quorate.tools.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
@@ -38,28 +37,9 @@ class ResultsTest {
   }
 
   @Test
-  void failedServerHasNoCurveAndNoVerdict() {
+  void failedServerHasNoVerdict() {
     Results results =
         FigureTableTest.comparison(FigureTableTest.turns(), FigureTableTest.turns(rate(80)));
     assertThat(results.slowerThan(1)).isEmpty();
-    assertThat(ResultPage.of(results))
-        .contains(">failed<", "80/s", "class=\"curve1\"")
-        .doesNotContain("class=\"curve0\"", "NaN", "Infinity");
-  }
-
-  @Test
-  void latencyAxisHasPowersOfTen() {
-    assertThat(IntStream.of(2, 3, 7, 9, 11).mapToObj(CasePlot::decade))
-        .containsExactly("100 ns", "1 µs", "10 ms", "1 s", "100 s");
-  }
-
-  @Test
-  void pageHasAPlotOfEachCaseAndEscapesText() {
-    Results results =
-        FigureTableTest.comparison(
-            FigureTableTest.turns(rate(100)), FigureTableTest.turns(rate(80)));
-    assertThat(ResultPage.of(results))
-        .contains("rate and latencies of put-1", "a &lt;write&gt;", "class=\"curve0\"")
-        .doesNotContain("<write>", "NaN", "Infinity");
   }
 }
