@@ -32,8 +32,11 @@ public enum ClusterFormat {
    */
   FORKS("0.8.0");
 
-  /** The format of a new data directory, and the oldest that another member may have. */
+  /** The format of a new data directory, and the oldest at which a cluster can stay. */
   public static final ClusterFormat MINIMUM = PIECES;
+
+  /** The latest format of the last release. Every other member must support it. */
+  public static final ClusterFormat LAST_RELEASE = COMPRESSION;
 
   /** The latest format that this release supports. */
   public static final ClusterFormat LATEST = values()[values().length - 1];
@@ -62,7 +65,7 @@ public enum ClusterFormat {
 
   /** Whether a member that supports only this format can run beside this release. */
   public boolean isSupported() {
-    return compareTo(MINIMUM) >= 0;
+    return compareTo(LAST_RELEASE) >= 0;
   }
 
   /** Whether the log and the stores may contain compressed values. */

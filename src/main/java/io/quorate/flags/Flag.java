@@ -268,11 +268,7 @@ public enum Flag {
       "false",
       "as a learner, serve reads and watches, and decline automatic promotion"),
 
-  COMPRESS_VALUES(
-      QUORATE_ONLY,
-      BOOL,
-      "true",
-      "compress large values once all members agree; false allows a rollback to 0.6.0"),
+  COMPRESS_VALUES(QUORATE_ONLY, BOOL, "true", "compress large values once all members agree"),
   AUTO_COMPACTION_MODE(
       STRING, "periodic", "unit of the retention: periodic for time, revision for revisions"),
   AUTO_COMPACTION_RETENTION(

@@ -20,8 +20,8 @@ class ClusterFormatTest {
                 .map(ClusterFormat::number))
         .containsExactly(1, 2, 3, 4, 5, 6);
     assertThat(ClusterFormat.FORKS.number()).isEqualTo(7);
-    assertThat(ClusterFormat.upTo(4).isSupported()).isFalse();
-    assertThat(ClusterFormat.upTo(5).isSupported()).isTrue();
+    assertThat(ClusterFormat.upTo(5).isSupported()).isFalse();
+    assertThat(ClusterFormat.upTo(6).isSupported()).isTrue();
     assertThat(ClusterFormat.upTo(99)).isEqualTo(ClusterFormat.LATEST);
   }
 

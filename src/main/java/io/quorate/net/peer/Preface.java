@@ -28,9 +28,6 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
 
   private static final int MAGIC = 0x51524c4b; // QRLK
 
-  /** A bit of the byte of features in a response, which members of 0.6.0 read. */
-  private static final int TAKES_CALLBACKS = 1;
-
   /** Why a connection is refused. The codes never change. */
   enum Refusal {
     /** No valid preface arrived. */
@@ -114,7 +111,7 @@ record Preface(ConnectionType type, long cluster, long sender, long receiver) {
 
   /** The response that accepts a connection, with the {@code incarnation} of this member. */
   static Bytes accepted(long incarnation) {
-    return head(16).put(0).putLong(incarnation).put(TAKES_CALLBACKS).toBytes();
+    return head(16).put(0).putLong(incarnation).toBytes();
   }
 
   /** The response that refuses a connection. */

@@ -13,6 +13,7 @@ import io.quorate.node.threads.MemberThreads;
 import io.quorate.platform.log.FieldLogger;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -240,10 +241,11 @@ public final class PeerCapabilities {
   private Report read(long member, ByteReader in, long askedNanos) {
     ClusterFormat supported = ClusterFormat.upTo(in.getVarInt());
     OptionalLong none = OptionalLong.empty();
-    if (supported.compareTo(format) < 0) {
+    ClusterFormat needed = Collections.max(List.of(format, ClusterFormat.LAST_RELEASE));
+    if (supported.compareTo(needed) < 0) {
       LOG.atError()
           .addKeyValue("remote-peer-id", Long.toHexString(member))
-          .addKeyValue("oldest-supported-release", format.release())
+          .addKeyValue("oldest-supported-release", needed.release())
           .log("peer runs a release that is too old; upgrade it");
     }
     if (!supported.isSupported()) {
@@ -252,8 +254,7 @@ public final class PeerCapabilities {
     long heap = in.getVarLong();
     long clock = in.getVarLong();
     long theirs = in.getVarLong();
-    ClusterFormat theirFormat =
-        supported.allowsCompression() ? ClusterFormat.upTo(in.getVarInt()) : supported;
+    ClusterFormat theirFormat = ClusterFormat.upTo(in.getVarInt());
     if (threads.clock().nanoTime() - askedNanos > CLOCK_DELAY_MAX.toNanos()) {
       Report old = answers.getOrDefault(member, new Report(theirFormat, heap, none, none, 0));
       return new Report(theirFormat, heap, old.clockOffset(), old.medianOffset(), askedNanos);

@@ -157,7 +157,7 @@ public final class ClusterHistory implements Backup.History {
       }
       if (isUnimplemented(e)) {
         throw new BackupException.Discontinued(
-            "a member cannot prove its history; upgrade all members", e);
+            "etcd cannot prove that its history continues the last backup", e);
       }
       throw e;
     }

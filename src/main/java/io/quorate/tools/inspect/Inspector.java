@@ -164,16 +164,14 @@ public final class Inspector {
   }
 
   private static PastResponse past(Calls member, PastRequest request) {
-    PastResponse page =
-        callOr(
-            member,
-            RpcMethods.PAST,
-            request,
-            older -> {
-              throw new ClientException.Compacted(
-                  EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
-            });
-    return page.hasReach() ? page.toBuilder().setReach(distinct(page.getReach())).build() : page;
+    return callOr(
+        member,
+        RpcMethods.PAST,
+        request,
+        older -> {
+          throw new ClientException.Compacted(
+              EtcdError.COMPACTED.code(), EtcdError.COMPACTED.text(), 0);
+        });
   }
 
   /** The deletions of some keys, newest first. */
@@ -254,15 +252,6 @@ public final class Inspector {
     }
   }
 
-  /** Without the exclusions that only repeat an eviction, as a member of 0.6.0 sends them. */
-  private static Coverage distinct(Coverage reach) {
-    List<ByteString> excluded = new ArrayList<>(reach.getExcludedList());
-    reach.getEvictionsList().stream()
-        .filter(eviction -> eviction.getDeletionRevision() > 0)
-        .forEach(eviction -> excluded.remove(eviction.getPrefix()));
-    return reach.toBuilder().clearExcluded().addAllExcluded(excluded).build();
-  }
-
   /** One page of one level of the key tree. */
   public ChildrenResponse children(ChildrenRequest request) {
     ChildrenRequest asked = request.toBuilder().setWithUndo(withUndo).build();
@@ -291,9 +280,7 @@ public final class Inspector {
   }
 
   private static HistoryResponse history(Calls member, HistoryRequest request) {
-    HistoryResponse page =
-        callOr(member, RpcMethods.HISTORY, request, same -> HistoryWalk.page(member, same));
-    return page.hasReach() ? page.toBuilder().setReach(distinct(page.getReach())).build() : page;
+    return callOr(member, RpcMethods.HISTORY, request, same -> HistoryWalk.page(member, same));
   }
 
   /**

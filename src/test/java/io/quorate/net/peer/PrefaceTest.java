@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.quorate.base.ByteWriter;
 import io.quorate.base.Bytes;
 import io.quorate.net.peer.Preface.Refusal;
 import java.util.List;
@@ -64,8 +65,10 @@ class PrefaceTest {
   void decodesAnAcceptedResponse() {
     Bytes response = Preface.accepted(7);
     assertThat(Preface.readResponse(response)).isEqualTo(7);
-    assertThat(response.at(response.size() - 1)).as("the bit that 0.6.0 reads").isEqualTo((byte) 1);
-    assertThatThrownBy(() -> Preface.readResponse(response.slice(0, response.size() - 9)))
+    assertThat(Preface.readResponse(new ByteWriter(16).putRaw(response).put(1).toBytes()))
+        .as("a response may grow at its end, and that of 0.7.0 has another byte")
+        .isEqualTo(7);
+    assertThatThrownBy(() -> Preface.readResponse(response.slice(0, response.size() - Long.BYTES)))
         .hasMessageContaining("too old");
   }
 

@@ -60,7 +60,6 @@ class UndoMembersTest {
           .forEach(it -> reach.addGapsBuilder().setFirst(it).setLast(it));
       if (evicted > after) {
         reach
-            .addExcluded(PREFIX)
             .addEvictionsBuilder()
             .setPrefix(PREFIX)
             .setRevision(evicted)
@@ -94,7 +93,7 @@ class UndoMembersTest {
         long time = asked.getUnixSeconds();
         return RevisionAtResponse.newBuilder()
             .setCompactRevision(LAST)
-            .setReach(reach(0).clearEvictions().clearExcluded())
+            .setReach(reach(0).clearEvictions())
             .setInDoubt(gaps.contains(time))
             .setRevision(kept(LAST).contains(time) ? time : 0);
       } else if (request instanceof PastRequest asked) {
