@@ -20,7 +20,10 @@ spec:
     whenScaled: Retain
     whenDeleted: Retain
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds apiVersion and kind, and Argo CD would report that as a difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
       spec:
         accessModes: [ReadWriteOnce]

@@ -39,7 +39,7 @@ tls:
   clientSecret: ""
   peerSecret: ""
   userSecret: ""
-  # For certManager: an existing issuer of the certificates for clients, such as
+  # For certManager: an existing issuer of the members' server certificate, such as
   # {kind: ClusterIssuer, name: company}. It must provide ca.crt.
   issuerRef: {}
   # Further hosts of the service. Its loadBalancerIP and externalIPs are added anyway.
@@ -67,7 +67,7 @@ persistence:
   storageClass: ""
 
 # 0 for a quarter of persistence.size less 480 MiB; see docs/operate/sizing.md#disk.
-# From 8.5Gi on it is at least 4 GiB, although only 16.5Gi leave room to defragment that.
+# It is at least 4 GiB on a volume of 8.5Gi or more, so use at least 17Gi there, or set it.
 # Under Argo CD, the default is at least 4 GiB on any volume.
 quotaBackendBytes: 0
 autoCompactionMode: periodic

@@ -170,11 +170,33 @@ The wildcard fits any number of pods.
 {{- get $.Values.tls (print (last .) "Secret") | default (print (include "quorate.name" $) "-" (last .) "-tls") -}}
 {{- end -}}
 
+{{/*
+Takes the same. With an existing issuer, ca.crt is the CA of the other side: members trust only the
+chart's client CA, and clients trust the issuer.
+*/}}
 {{- define "quorate.tlsVolume" -}}
+{{- $ := first . -}}
 - name: {{ last . }}-tls
+{{- if and $.Values.tls.issuerRef (ne (last .) "peer") }}
+  projected:
+    defaultMode: 0440
+    sources:
+      - secret:
+          name: {{ include "quorate.tlsSecret" . | quote }}
+          items: [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}]
+      - secret:
+          {{- if eq (last .) "client" }}
+          name: {{ print (include "quorate.name" $) "-client-ca" | quote }}
+          items: [{key: tls.crt, path: ca.crt}]
+          {{- else }}
+          name: {{ include "quorate.tlsSecret" (list $ "client") | quote }}
+          items: [{key: ca.crt, path: ca.crt}]
+          {{- end }}
+{{- else }}
   secret:
     secretName: {{ include "quorate.tlsSecret" . | quote }}
     defaultMode: 0440
+{{- end }}
 {{- end -}}
 
 {{/* The image, and what else all containers have in common. */}}

@@ -37,9 +37,6 @@ metadata:
 spec:
   selfSigned: {}
 {{- range $authority, $certificates := $authorities }}
-{{- /* The peers keep their own CA, so that no other certificate of that issuer is a member's. */}}
-{{- $issuer := and (eq $authority "client") $.Values.tls.issuerRef }}
-{{- if not $issuer }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -66,8 +63,9 @@ metadata:
 spec:
   ca:
     secretName: {{ $name }}-{{ $authority }}-ca
-{{- end }}
 {{- range $certificates }}
+{{- /* An existing issuer signs nothing that members trust, since others can use it or its root. */}}
+{{- $issuer := and (eq .id "client") $.Values.tls.issuerRef }}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate

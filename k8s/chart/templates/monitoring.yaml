@@ -18,7 +18,8 @@ spec:
     - port: metrics
       interval: 15s
       relabelings:
-        - targetLabel: job
+        - action: replace
+          targetLabel: job
           replacement: {{ $job }}
 {{- end }}
 

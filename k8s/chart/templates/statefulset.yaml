@@ -29,7 +29,10 @@ spec:
     whenScaled: Retain
     whenDeleted: Retain
   volumeClaimTemplates:
-    - metadata:
+    # The API server adds apiVersion and kind, and Argo CD would report that as a difference.
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata:
         name: data
         {{- if not $tls }}
         # For checks.yaml. Since this template is immutable, the API server refuses a change too.

@@ -14,5 +14,6 @@ spec:
       interval: 15s
       # etcd's alert rules and dashboards select jobs whose name contains etcd.
       relabelings:
-        - targetLabel: job
+        - action: replace
+          targetLabel: job
           replacement: quorate-etcd

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -143,18 +144,55 @@ class ChartRenderingIT {
   }
 
   @Test
-  void existingIssuerSignsNoPeerCertificate() {
-    Map<String, String> chart =
-        leaves(
-            helm.template(
-                "--set",
-                "tls.mode=certManager,tls.issuerRef.name=company,tls.issuerRef.kind=ClusterIssuer,"
-                    + "tls.extraDnsNames[0]=store.example.org,service.loadBalancerIP=192.0.2.1"));
-    assertThat(chart)
+  void membersTrustNothingThatAnExistingIssuerOrItsRootSigns() {
+    String values =
+        "--set=tls.mode=certManager,tls.issuerRef.name=company,tls.issuerRef.kind=ClusterIssuer,"
+            + "tls.extraDnsNames[0]=store.example.org,service.loadBalancerIP=192.0.2.1,"
+            + "startFromSnapshot.enabled=true,startFromSnapshot.existingClaim=old";
+    assertThat(leaves(helm.template(values)))
         .containsEntry("Certificate/quorate-client-tls.spec.issuerRef.name", "company")
-        .containsEntry("Certificate/quorate-user-tls.spec.issuerRef.kind", "ClusterIssuer")
+        .containsEntry("Certificate/quorate-client-tls.spec.issuerRef.kind", "ClusterIssuer")
+        .containsEntry("Certificate/quorate-user-tls.spec.issuerRef.name", "quorate-client")
         .containsEntry("Certificate/quorate-peer-tls.spec.issuerRef.name", "quorate-peer")
+        .containsEntry("Issuer/quorate-client.spec.ca.secretName", "quorate-client-ca")
+        .containsEntry("Certificate/quorate-client-ca.spec.issuerRef.name", "quorate-self-signed")
         .containsValues("store.example.org", "192.0.2.1");
+    Node volumes = pod(values).at("spec", "volumes");
+    assertThat(projectedFiles(volumes.item("name", "client-tls")))
+        .containsExactly(
+            "tls.crt from quorate-client-tls/tls.crt",
+            "tls.key from quorate-client-tls/tls.key",
+            "ca.crt from quorate-client-ca/tls.crt");
+    assertThat(projectedFiles(volumes.item("name", "user-tls")))
+        .containsExactly(
+            "tls.crt from quorate-user-tls/tls.crt",
+            "tls.key from quorate-user-tls/tls.key",
+            "ca.crt from quorate-client-tls/ca.crt");
+  }
+
+  private static List<String> projectedFiles(Node volume) {
+    List<String> files = new ArrayList<>();
+    for (Node source : volume.at("projected").items("sources")) {
+      String secret = source.at("secret", "name").text();
+      for (Node item : source.at("secret").items("items")) {
+        files.add(item.at("path").text() + " from " + secret + "/" + item.at("key").text());
+      }
+    }
+    return files;
+  }
+
+  /** Argo CD with server-side apply reports a default in an item of a list as a difference. */
+  @Test
+  void itemsOfAtomicListsHaveTheirDefaults() {
+    List<Node> chart = helm.template("--set=metrics.serviceMonitor.enabled=true");
+    Node claim =
+        Node.only(chart, "StatefulSet").at("spec").items("volumeClaimTemplates").getFirst();
+    assertThat(claim.at("apiVersion").text()).isEqualTo("v1");
+    assertThat(claim.at("kind").text()).isEqualTo("PersistentVolumeClaim");
+    Node endpoint = Node.only(chart, "ServiceMonitor").at("spec").items("endpoints").getFirst();
+    assertThat(endpoint.items("relabelings"))
+        .map(each -> each.at("action").text())
+        .containsExactly("replace");
   }
 
   @Test
