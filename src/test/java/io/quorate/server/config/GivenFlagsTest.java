@@ -52,7 +52,16 @@ class GivenFlagsTest {
         name: a
         """);
     GivenFlags given = read("--foo --config-file=c", Map.of());
-    assertThat(given.problems()).hasSize(6);
+    String file = "config file " + dir.resolve("c") + ": ";
+    assertThat(given.problems())
+        .map(ConfigException::getMessage)
+        .containsExactly(
+            "flag provided but not defined: -foo",
+            file + "max-wals: expected an integer, got \"x\"",
+            file + "socket-options: expected a mapping, got \"x\"",
+            "unexpected clusterState \"x\"",
+            file + "peer-transport-security: allowed-cn: expected a list of strings, got \"x\"",
+            file + "peer-auto-tls: expected true or false, got \"x\"");
     assertThat(given.resolver().resolve().name()).isEqualTo("a");
   }
 

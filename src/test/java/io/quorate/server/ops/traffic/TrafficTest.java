@@ -29,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a member tells of its load, and of its slow calls. */
 @Tag("slow")
 class TrafficTest {
+  /** The user of a call without a login. */
+  private static final String ANONYMOUS = "";
+
   private static final Duration SHORT = Duration.ofMillis(150);
 
   @TempDir Path dir;
@@ -55,9 +58,11 @@ class TrafficTest {
         client.open("/quoratepb.Inspect/Top").read(2).send(request).end().only());
   }
 
-  private static List<String> rows(LoadTable table) {
+  private record Row(String name, long calls, long writes) {}
+
+  private static List<Row> rows(LoadTable table) {
     return table.getRowsList().stream()
-        .map(row -> row.getName().toStringUtf8() + " " + row.getCalls() + " " + row.getWrites())
+        .map(row -> new Row(row.getName().toStringUtf8(), row.getCalls(), row.getWrites()))
         .toList();
   }
 
@@ -81,15 +86,16 @@ class TrafficTest {
 
     TopResponse top = top(root);
     assertThat(rows(top.getPrefixes()))
-        .containsExactly("/registry/pods/ 1 1", "/registry/events/ 3 1");
-    assertThat(rows(top.getUsers())).containsExactly("root 4 2", " 1 0");
-    assertThat(rows(top.getHosts())).containsExactly("127.0.0.1 5 2");
+        .containsExactly(new Row("/registry/pods/", 1, 1), new Row("/registry/events/", 3, 1));
+    assertThat(rows(top.getUsers()))
+        .containsExactly(new Row("root", 4, 2), new Row(ANONYMOUS, 1, 0));
+    assertThat(rows(top.getHosts())).containsExactly(new Row("127.0.0.1", 5, 2));
     assertThat(rows(top.getMethods()))
         .containsExactlyInAnyOrder(
-            "/etcdserverpb.KV/Put 2 2",
-            "/etcdserverpb.KV/Range 2 0",
-            "/quoratepb.Inspect/Top 1 0",
-            "/etcdserverpb.Watch/Watch 0 0");
+            new Row("/etcdserverpb.KV/Put", 2, 2),
+            new Row("/etcdserverpb.KV/Range", 2, 0),
+            new Row("/quoratepb.Inspect/Top", 1, 0),
+            new Row("/etcdserverpb.Watch/Watch", 0, 0));
     await()
         .untilAsserted(() -> {
           List<Load> prefixes = top(root).getPrefixes().getRowsList();
