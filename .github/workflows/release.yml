@@ -36,7 +36,7 @@ jobs:
     timeout-minutes: 90
     container:
       image: debian:12
-      # compat/release mounts file systems and creates namespaces.
+      # release/check mounts file systems and creates namespaces.
       options: --privileged --init
     outputs:
       registry: ${{ steps.build.outputs.registry }}

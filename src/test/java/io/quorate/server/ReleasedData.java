@@ -9,7 +9,7 @@ import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Data that a release has written; {@code compat/freeze} made it. */
+/** Data that a release has written; {@code release/freeze} made it. */
 public enum ReleasedData {
   F7FD05D,
   BEFF47E1,

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Opens data that earlier releases have written; {@code compat/freeze} made it. */
+/** Opens data that earlier releases have written; {@code release/freeze} made it. */
 @Tag("slow")
 class ReleasedDataTest {
   @TempDir Path dir;
@@ -319,7 +319,7 @@ class ReleasedDataTest {
     }
   }
 
-  /** One transaction has deleted and put them; {@code compat/freeze-faults} made the data. */
+  /** One transaction has deleted and put them; {@code release/freeze-faults} made the data. */
   @Test
   void restoresTheKeysThatACompactionHasDropped() throws Exception {
     ReleasedData.BEFF47E1.unzip("dropped.zip", dir);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** How the release scripts refuse and fail. {@code compat/release} tests what they build. */
+/** How the release scripts refuse and fail. {@code release/check} tests what they build. */
 @EnabledOnOs(OS.LINUX)
 class ReleaseTest extends LauncherTree {
   private static final String COMMIT =
@@ -156,7 +156,7 @@ class ReleaseTest extends LauncherTree {
   void buildsOnlyTheTagOfItsVersionAndCommit() throws Exception {
     String build = home.resolve(".ci/release/build").toString();
     script(home.resolve("bin/release"), "#!/bin/sh\necho built\n");
-    script(home.resolve("compat/release"), "#!/bin/sh\necho checked\n");
+    script(home.resolve("release/check"), "#!/bin/sh\necho checked\n");
     shell("git tag v1.2.3 && git tag v1.2.4");
     assertThat(run(path(tools), build, "v1.2.3").out()).isEqualTo("built\nchecked\n");
     assertDidNothing(run(path(tools), build, "v1.2.4"), "but the version is 1.2.3");
