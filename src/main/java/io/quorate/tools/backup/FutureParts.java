@@ -1,5 +1,6 @@
 package io.quorate.tools.backup;
 
+import io.quorate.base.Plural;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +75,7 @@ record FutureParts(BackupFiles files, LostWrites losses, Instant now) {
     }
     files.delete(future);
     notes.accept(
-        "%d parts were dated %s by a wrong clock, and now have the present time"
-            .formatted(future.size(), times.get(0)));
+        "%s dated %s by a wrong clock, and now by the present time"
+            .formatted(Plural.of(future.size(), "part was", "parts were"), times.get(0)));
   }
 }

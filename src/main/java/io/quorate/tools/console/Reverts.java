@@ -3,6 +3,7 @@ package io.quorate.tools.console;
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.KubernetesKeys;
+import io.quorate.base.Plural;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
@@ -10,6 +11,7 @@ import io.quorate.tools.console.Failure.Code;
 import io.quorate.tools.inspect.Inspector;
 import io.quorate.tools.inspect.PastReads;
 import io.quorate.tools.inspect.TimeText;
+import io.quorate.tools.revert.Advice;
 import io.quorate.tools.revert.ClusterTimeline;
 import io.quorate.tools.revert.Deletion;
 import io.quorate.tools.revert.DeletionId;
@@ -71,7 +73,7 @@ final class Reverts {
           return new Json()
               .integer("revision", present.revision())
               .bytes("prefix", ByteString.copyFrom(history.prefix().unsafeArray()))
-              .labels("notes", found.notes())
+              .labels("notes", advised(found.notes()))
               .objects(
                   "deletions",
                   found.deletions().stream()
@@ -120,7 +122,9 @@ final class Reverts {
           scope, timeline.at(revision(timeline, request, point)), present, request.isSet("exact"));
     }
     LatestDeletion latest = LatestDeletion.of(timeline, scope, present, request.isSet("exact"));
-    answer.labels("notes", latest.notes()).flag("ambiguous", !latest.candidates().isEmpty());
+    answer
+        .labels("notes", advised(latest.notes()))
+        .flag("ambiguous", !latest.candidates().isEmpty());
     latest.id().ifPresent(id -> answer.text("deletion", id.toString()));
     return latest.selection();
   }
@@ -154,7 +158,7 @@ final class Reverts {
           tally.counts().forEach((kind, count) -> counts.add(of(kind).integer("keys", count)));
           revert.expectation().ifPresent(writes -> json.integer("expected", writes));
           return json.integer("revision", past.revision())
-              .labels("warnings", preview.warnings())
+              .labels("warnings", advised(preview.warnings()))
               .integer("leased", leased[0])
               .integer("since", present.revision())
               .integer("writes", tally.writes())
@@ -206,20 +210,24 @@ final class Reverts {
               .span()
               .ifPresent(
                   span -> json.integer("before", span.before()).integer("after", span.after()));
-          return json.labels("problems", result.problems())
+          return json.labels("problems", advised(result.problems()))
               .object("remainder", of(past.remainderNow().get()));
         });
   }
 
+  private static List<String> advised(List<String> messages) {
+    return messages.stream().map(Advice::forConsole).toList();
+  }
+
   private static String summary(Tally tally) {
-    StringBuilder text =
-        new StringBuilder("wrote " + tally.writes() + (tally.writes() == 1 ? " key" : " keys"));
-    tally
-        .counts()
-        .forEach((kind, count) ->
-            text.append(
-                kind.writes() ? "" : ", and skipped " + count + " (" + kind.reason() + ")"));
-    return text.toString();
+    List<String> skipped =
+        tally.counts().entrySet().stream()
+            .filter(each -> !each.getKey().writes())
+            .map(each -> each.getValue() + " (" + each.getKey().reason() + ")")
+            .toList();
+    return "wrote "
+        + Plural.of(tally.writes(), "key")
+        + (skipped.isEmpty() ? "" : ", and skipped " + String.join(", ", skipped));
   }
 
   private Json withTimeline(Cluster cluster, Function<ClusterTimeline, Json> work) {

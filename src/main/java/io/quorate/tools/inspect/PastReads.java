@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
 import io.quorate.base.EtcdError.Code;
 import io.quorate.base.GoText;
+import io.quorate.base.Plural;
 import io.quorate.client.ClientException;
 import io.quorate.client.Interval;
 import io.quorate.proto.etcd.KeyValue;
@@ -77,8 +78,7 @@ public final class PastReads {
                 .sorted(Comparator.comparingLong(Eviction::getRevision).reversed())
                 .limit(EVICTIONS_NAMED_MAX)
                 .map(PastReads::describe),
-            Stream.of(more + (more == 1 ? " more prefix" : " more prefixes"))
-                .filter(any -> more > 0))
+            Stream.of(Plural.of(more, "more prefix", "more prefixes")).filter(any -> more > 0))
         .toList();
   }
 

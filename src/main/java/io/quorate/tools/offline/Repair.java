@@ -1,5 +1,6 @@
 package io.quorate.tools.offline;
 
+import io.quorate.base.Plural;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.integrity.QuarantineExit;
 import io.quorate.node.integrity.Rebuild;
@@ -168,8 +169,8 @@ public final class Repair {
     DeadRows dead = diagnosis.hasDamagedRows() ? deadRows() : null;
     if (dead != null) {
       plan(
-          "drop %d damaged %s that a compaction has discarded: no key is lost"
-              .formatted(dead.count(), dead.count() == 1 ? "row" : "rows"),
+          "drop %s that a compaction has discarded: no key is lost"
+              .formatted(Plural.of(dead.count(), "damaged row")),
           () -> drop(dead));
       return;
     }

@@ -1,5 +1,6 @@
 package io.quorate.tools.offline;
 
+import io.quorate.base.Plural;
 import io.quorate.node.datadir.DataDirException;
 import io.quorate.node.etcdformat.AnySnapshot;
 import io.quorate.storage.journal.LogContent;
@@ -79,10 +80,10 @@ public record Verification(List<String> found, List<String> damage) {
       SnapshotFile.SnapshotStatus status = new AnySnapshot(path, false).status((read, all) -> {});
       return new Verification(
           List.of(
-              "snapshot: revision %d, %d keys%s"
+              "snapshot: revision %d, %s%s"
                   .formatted(
                       status.revision(),
-                      status.keys(),
+                      Plural.of(status.keys(), "key"),
                       file.hasDigest() ? "" : "; it has no digest")),
           List.of());
     }

@@ -31,8 +31,7 @@ public record DeletionId(long first, long last, boolean isRoutine) {
 
   static BadPointException unknown(String id) {
     return new BadPointException(
-        "the history has no deletion %s here; copy a command from \"undo list --all\""
-            .formatted(id));
+        Advice.COPY_DELETION.after("the history has no deletion " + id + " here;"));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Plural;
 import io.quorate.client.Interval;
 import io.quorate.tools.inspect.BadPointException;
 import io.quorate.tools.inspect.Inspector;
@@ -110,16 +111,17 @@ public final class Deletions {
               .formatted(limit, found.size()));
     }
     if (found.isEmpty() && hidden == 0 && KubernetesNamespace.isName(prefix().utf8())) {
-      notes.add("This list is for a key prefix. For a Kubernetes namespace, give --namespace.");
+      notes.add(
+          Advice.NAMESPACE_FILTER.after(
+              "This list is for a key prefix. For a Kubernetes namespace,"));
     }
     if (hidden > 0) {
-      notes.add(
-          "Hidden as routine: %d %s (see --all).".formatted(hidden, hidden == 1 ? "key" : "keys"));
+      notes.add(Advice.SHOW_ROUTINE.after("Hidden as routine: " + Plural.of(hidden, "key")));
     }
     if (log.truncatedSeconds >= 0) {
       notes.add(
-          "Deletions before %s were not read; give an earlier --until, or a prefix."
-              .formatted(TimeText.of(log.truncatedSeconds)));
+          Advice.EARLIER_END.after(
+              "Deletions before " + TimeText.of(log.truncatedSeconds) + " were not read;"));
     }
     return new Listing(found.stream().limit(limit).toList(), notes);
   }

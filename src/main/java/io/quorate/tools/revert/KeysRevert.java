@@ -41,7 +41,7 @@ final class KeysRevert implements Revert.Method {
     }
     if (revert.kinds.keySet().equals(Set.of("Namespace"))) {
       warnings.add(
-          "a namespace returns without its objects, unless you revert it with --namespace");
+          Advice.WHOLE_NAMESPACE.after("a namespace returns without its objects, unless you"));
     }
   }
 

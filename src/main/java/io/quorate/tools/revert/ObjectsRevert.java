@@ -1,6 +1,7 @@
 package io.quorate.tools.revert;
 
 import io.quorate.base.Bytes;
+import io.quorate.base.Plural;
 import io.quorate.client.Compare;
 import io.quorate.client.Interval;
 import io.quorate.client.KeyValue;
@@ -271,8 +272,8 @@ final class ObjectsRevert implements Revert.Method {
       }
       missing = awaitQuiet();
       notes.accept(
-          "Writing %d objects again that Kubernetes has deleted or replaced..."
-              .formatted(missing.size()));
+          "Writing %s again that Kubernetes has deleted or replaced..."
+              .formatted(Plural.of(missing.size(), "object")));
       repair(missing, repaired);
     }
   }

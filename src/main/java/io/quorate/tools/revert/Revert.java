@@ -3,6 +3,7 @@ package io.quorate.tools.revert;
 import io.quorate.base.Bytes;
 import io.quorate.base.Encryption;
 import io.quorate.base.GoText;
+import io.quorate.base.Plural;
 import io.quorate.client.ClientException;
 import io.quorate.client.KeyValue;
 import io.quorate.tools.inspect.BadPointException;
@@ -47,7 +48,7 @@ public final class Revert {
   public record Result(long objects, List<String> problems) {
     /** The last line of a revert of objects that has no problems. */
     public String success() {
-      return objects + (objects == 1 ? " object is back." : " objects are back.");
+      return Plural.of(objects, "object is back.", "objects are back.");
     }
   }
 
@@ -126,15 +127,17 @@ public final class Revert {
     }
     if (undecoded > 0) {
       warnings.add(
-          "%d objects, such as %s, cannot be decoded; check afterwards that none is terminating"
-              .formatted(undecoded, firstUndecoded));
+          "%s, such as %s, cannot be decoded; check afterwards that none is terminating"
+              .formatted(Plural.of(undecoded, "object"), firstUndecoded));
     }
     warnings.addAll(selection.warnings());
     List<String> shown = new ArrayList<>(losses());
     shown.addAll(warnings);
     if (shown.size() > WARNINGS_MAX) {
       shown.add(
-          WARNINGS_MAX, "%d more warnings are not shown".formatted(shown.size() - WARNINGS_MAX));
+          WARNINGS_MAX,
+          Plural.of(shown.size() - WARNINGS_MAX, "more warning is", "more warnings are")
+              + " not shown");
     }
     return new Preview(hasFoundKeys, kinds, shown.stream().limit(WARNINGS_MAX + 1).toList());
   }
@@ -198,9 +201,9 @@ public final class Revert {
   public void expect(long writes) {
     if (planned.writes() != writes) {
       throw new BadPointException(
-          ("the preview had %d keys to write, but now has %d, because a lease has ended or the"
+          ("the preview had %s to write, but now has %d, because a lease has ended or the"
                   + " history has changed; nothing was written; preview the revert again")
-              .formatted(writes, planned.writes()));
+              .formatted(Plural.of(writes, "key"), planned.writes()));
     }
   }
 
@@ -208,8 +211,8 @@ public final class Revert {
   public void requireKeys() {
     if (!hasFoundKeys && planned.counts().isEmpty() && losses().isEmpty()) {
       throw new BadPointException(
-          "no such key existed at revision %d; check the key, --prefix and the time"
-              .formatted(selection.revision()));
+          Advice.CHECK_SCOPE.after(
+              "no such key existed at revision " + selection.revision() + ";"));
     }
   }
 
@@ -221,25 +224,36 @@ public final class Revert {
         .forEach(omission -> losses.add(omission + ", so keys may be missing"));
     if (!alreadyMarked.isEmpty()) {
       losses.add(
-          "%d objects, such as %s, were already being deleted; see \"undo list\""
-              .formatted(alreadyMarked.size(), Values.line(alreadyMarked.get(0))));
+          Advice.LIST.after(
+              "%s already being deleted, such as %s;"
+                  .formatted(
+                      Plural.of(alreadyMarked.size(), "object was", "objects were"),
+                      Values.line(alreadyMarked.get(0)))));
     }
     if (recreated > 0) {
       losses.add(
-          "keys that were created again (%d) are replaced only with --exact".formatted(recreated));
+          Advice.EXACT.after("keys that were created again (" + recreated + ") are replaced"));
     }
     if (!firstRetired.isEmpty()) {
       losses.add(
-          ("%d objects, such as %s, are held back, because the live objects are encrypted"
+          ("%s held back, such as %s, because the live objects are encrypted"
                   + " differently; if kube-apiserver can still read them, run"
                   + " \"quorate ctl revert\" with --skip-encryption-check")
-              .formatted(planned.counts().get(Step.Kind.RETIRED), firstRetired));
+              .formatted(
+                  Plural.of(
+                      planned.counts().getOrDefault(Step.Kind.RETIRED, 0L),
+                      "object is",
+                      "objects are"),
+                  firstRetired));
     }
     long lost = planned.counts().getOrDefault(Step.Kind.LOST, 0L);
     if (lost > 0) {
       losses.add(
-          "the earlier state of %d keys was not kept, or was erased as a secret: %s%s"
-              .formatted(lost, String.join(", ", lostKeys), lost > lostKeys.size() ? ", ..." : ""));
+          "the earlier state of %s was not kept, or was erased as a secret: %s%s"
+              .formatted(
+                  Plural.of(lost, "key"),
+                  String.join(", ", lostKeys),
+                  lost > lostKeys.size() ? ", ..." : ""));
       List<String> omissions = PastReads.omissions(previewed.coverage());
       if (!omissions.isEmpty()) {
         losses.add(
@@ -262,14 +276,20 @@ public final class Revert {
     List<String> problems = losses();
     if (missing > 0) {
       String named = String.join(", ", missingNames);
-      problems.add(missing + " objects are missing or being deleted again: " + named);
+      problems.add(
+          Plural.of(missing, "object is", "objects are")
+              + " missing or being deleted again: "
+              + named);
     }
     if (written.counts().containsKey(Step.Kind.TOO_LARGE)) {
       problems.add("some values fit only into a put without a guard; raise --max-request-bytes");
     } else if (written.writes() < planned.writes()) {
       problems.add(
-          "%d keys of the preview were not written; preview the revert again"
-              .formatted(planned.writes() - written.writes()));
+          Plural.of(
+                  planned.writes() - written.writes(),
+                  "key of the preview was",
+                  "keys of the preview were")
+              + " not written; preview the revert again");
     }
     return new Result(checked, problems);
   }

@@ -109,7 +109,7 @@ final class Selector {
     addParts(starts);
     if (parts.isEmpty()) {
       throw new BadPointException(
-          "no deletion of these keys began then, except routine ones; see \"undo list --all\"");
+          Advice.LIST_ROUTINE.after("no deletion of these keys began then, except routine ones;"));
     }
     List<String> assumed =
         starts.values().stream().flatMap(it -> it.assumption().stream()).distinct().toList();

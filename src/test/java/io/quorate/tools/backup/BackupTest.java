@@ -382,7 +382,7 @@ class BackupTest extends BackupFixture {
     assertThat(run("backup", "verify", "--target=" + backups)).isEqualTo(1);
     assertThat(text.toString())
         .contains(" are not good: " + changes + " is damaged: chunk 0 has a wrong checksum\n")
-        .endsWith("Error: 1 of 1 backups cannot be restored\n");
+        .endsWith("Error: 1 of 1 backup cannot be restored\n");
     Path dir = temp.resolve("data");
     assertThat(run("backup", "restore", "--target=" + backups, "--data-dir=" + dir)).isEqualTo(1);
     assertThat(dir).doesNotExist();

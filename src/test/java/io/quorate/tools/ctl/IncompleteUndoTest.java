@@ -120,7 +120,7 @@ class IncompleteUndoTest {
     String apply = run(0, "revert e/ --prefix --rev=" + then).proposed();
     compact();
 
-    assertThat(run(1, apply).err()).contains("had 1 keys to write, but now has 0");
+    assertThat(run(1, apply).err()).contains("had 1 key to write, but now has 0");
   }
 
   @Test

@@ -200,7 +200,7 @@ class RevertTest {
     Stages.get(client.async().leases().revoke(ended));
 
     assertThat(ok("revert c/ --prefix --yes --rev=" + then).out())
-        .contains("skip       lease ended    c/ended", "Wrote 1 of 1 keys.");
+        .contains("skip       lease ended    c/ended", "Wrote 1 of 1 key.");
     assertThat(read("c/")).extracting(KeyValue::lease).containsExactly(living);
   }
 
@@ -216,7 +216,7 @@ class RevertTest {
     client.put(Put.of(held, "").withLease(second));
 
     assertThat(ok("revert l/ --prefix --exact --yes --rev=" + then).out())
-        .contains("key of a lock  " + released, "key of a lock  " + held, "Wrote 1 of 1 keys.");
+        .contains("key of a lock  " + released, "key of a lock  " + held, "Wrote 1 of 1 key.");
     assertThat(pairs("l/")).containsExactly("l/config=good", held + "=");
   }
 

@@ -5,6 +5,7 @@ import static io.quorate.tools.ctl.doctor.Diagnosis.span;
 
 import io.quorate.base.GoText;
 import io.quorate.base.LogSanitizer;
+import io.quorate.base.Plural;
 import io.quorate.proto.own.Coverage;
 import io.quorate.tools.ctl.doctor.Findings.Finding;
 import io.quorate.tools.ctl.doctor.Roster.Down;
@@ -50,7 +51,7 @@ record DoctorText(Roster roster, Findings findings, Optional<Coverage> coverage)
     to.line(
         problems == 0
             ? "No problem found" + scope + "."
-            : problems + (problems == 1 ? " problem" : " problems") + " found.");
+            : Plural.of(problems, "problem") + " found.");
     to.flush();
   }
 

@@ -2,6 +2,7 @@ package io.quorate.tools.ctl.undo;
 
 import com.google.protobuf.ByteString;
 import io.quorate.base.Bytes;
+import io.quorate.base.Plural;
 import io.quorate.client.KeyValue;
 import io.quorate.platform.log.ProgressLine;
 import io.quorate.tools.ctl.output.Output;
@@ -96,7 +97,9 @@ final class RevertOutput {
           .line("Revision %d compared with revision %d:".formatted(past, present));
       count(planned);
       if (planned.counts().values().stream().anyMatch(count -> count > limit)) {
-        out.line("Up to %d keys of each kind are listed; --limit=0 lists all.".formatted(limit));
+        out.line(
+            "The list has up to %s of each kind; --limit=0 lists all."
+                .formatted(Plural.of(limit, "key")));
       }
       out.print(preview.kinds().isEmpty() ? "" : "Objects to write:\n");
       preview.kinds().forEach((kind, count) -> out.line("%9d  %s".formatted(count, kind)));
@@ -195,7 +198,7 @@ final class RevertOutput {
       list(step);
     }
     if (isProgressDue()) {
-      progress("Writing: %d of %d keys".formatted(written.writes(), planned.writes()));
+      progress("Writing: %d of %s".formatted(written.writes(), Plural.of(planned.writes(), "key")));
     }
   }
 
@@ -205,7 +208,7 @@ final class RevertOutput {
     if (isJson) {
       out.line(counts("written", written).end('}').toString());
     } else {
-      out.line("Wrote %d of %d keys.".formatted(written.writes(), planned.writes()));
+      out.line("Wrote %d of %s.".formatted(written.writes(), Plural.of(planned.writes(), "key")));
       if (written.writes() < planned.writes()) {
         count(written);
       }

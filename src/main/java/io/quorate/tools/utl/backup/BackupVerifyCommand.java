@@ -1,5 +1,6 @@
 package io.quorate.tools.utl.backup;
 
+import io.quorate.base.Plural;
 import io.quorate.tools.backup.BackupException;
 import io.quorate.tools.backup.BackupFiles;
 import io.quorate.tools.backup.BackupPart;
@@ -75,7 +76,8 @@ final class BackupVerifyCommand implements Callable<Integer> {
         out.println(result);
       }
       if (bad > 0) {
-        throw new BackupException(bad + " of " + lasts.size() + " backups cannot be restored");
+        throw new BackupException(
+            bad + " of " + Plural.of(lasts.size(), "backup") + " cannot be restored");
       }
       List<String> faults = planner.catalog().faults();
       if (!faults.isEmpty()) {

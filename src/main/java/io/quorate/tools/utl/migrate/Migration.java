@@ -2,6 +2,7 @@ package io.quorate.tools.utl.migrate;
 
 import io.quorate.base.Heap;
 import io.quorate.base.HumanBytes;
+import io.quorate.base.Plural;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException;
 import io.quorate.client.Cluster;
@@ -334,9 +335,11 @@ final class Migration implements AutoCloseable {
         }
         if (leases.count() > 0 && (isReportDue() || isFirst || isConfirmed)) {
           tell.accept(
-              ("renewing %d leases in the copy, since the source %s: stop all its members, and"
+              ("renewing %s in the copy, since the source %s: stop all its members, and"
                       + " press Enter")
-                  .formatted(leases.count(), answers ? "still has them" : "may still have them"));
+                  .formatted(
+                      Plural.of(leases.count(), "lease"),
+                      answers ? "still has them" : "may still have them"));
         }
         Thread.sleep(LAG_MAX);
         leases.resume();
