@@ -384,6 +384,14 @@ public final class ClientBuilder {
     return with(settings.with(ChannelSettings.Routing.ORDERED));
   }
 
+  /** Sets the name of the program that each call sends in its header {@code user-agent}. */
+  public ClientBuilder userAgent(String name) {
+    if (!name.matches("[!-~]+( [!-~]+)*")) {
+      throw new IllegalArgumentException("a user agent must be printable ASCII");
+    }
+    return with(settings.withUserAgent(name));
+  }
+
   /** Sets the number of I/O threads, at most {@link #IO_THREADS_MAX}; 1 by default. */
   public ClientBuilder ioThreads(int count) {
     if (count < 1 || count > IO_THREADS_MAX) {

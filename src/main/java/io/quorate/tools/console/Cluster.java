@@ -45,8 +45,8 @@ final class Cluster implements AutoCloseable {
    * @throws IllegalArgumentException if the TLS files cannot be used
    */
   Cluster(Target target) {
-    this.target = target;
     ChannelSettings given = target.settings().withUserAgent(USER_AGENT);
+    this.target = new Target(given, target.tls(), target.token());
     this.user = given.credentials().map(Credentials::user).or(this::commonName);
     Duration call = given.timeouts().call();
     // A client of endpoints without TLS would follow the member list to others without.
@@ -135,11 +135,7 @@ final class Cluster implements AutoCloseable {
       throw new Failure(Code.UNAVAILABLE, "the connection was closed");
     }
     ChannelSettings settings =
-        target
-            .settings()
-            .withUserAgent(USER_AGENT)
-            .directTo(endpoint)
-            .with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
+        target.settings().directTo(endpoint).with(new Timeouts(LONG_CALL_MAX, LONG_CALL_MAX));
     return members.computeIfAbsent(
         endpoint, same -> link(any.channel().openSibling(settings), true));
   }
@@ -157,7 +153,7 @@ final class Cluster implements AutoCloseable {
   /** Opens a client for a watch, which may use {@code others} besides the flags' endpoints. */
   Client client(List<Endpoint> others) {
     List<Endpoint> all = Stream.concat(endpoints().stream(), others.stream()).distinct().toList();
-    ClientBuilder builder = target.tls().client(all).token(target.token());
+    ClientBuilder builder = target.tls().client(all).userAgent(USER_AGENT).token(target.token());
     return target
         .settings()
         .credentials()

@@ -34,7 +34,9 @@ public final class Traffic implements MethodTable.Interceptor {
   private static final int ROWS_MAX = 100;
   private static final int USER_CHARS_MAX = 128;
 
-  /** The user agent whose reads are not counted, since it displays the load. */
+  /**
+   * The user agent whose reads count neither as load nor as slow calls, since it displays the load.
+   */
   private static final String CONSOLE = "quorate-console";
 
   private final long slowNanos;
@@ -73,7 +75,7 @@ public final class Traffic implements MethodTable.Interceptor {
 
   private void count(RequestContext call, String user, FirstKey key, Tally load, long nowNanos) {
     LoadWindow window = counting.get();
-    if (window == null || (!key.isWrite() && CONSOLE.equals(call.metadata("user-agent")))) {
+    if (window == null || isReadOfConsole(call, key)) {
       return;
     }
     if (window.isUnread(nowNanos)) {
@@ -81,6 +83,10 @@ public final class Traffic implements MethodTable.Interceptor {
     } else {
       window.add(key.prefix(), user, host(call), call.path(), load, nowNanos);
     }
+  }
+
+  private static boolean isReadOfConsole(RequestContext call, FirstKey key) {
+    return !key.isWrite() && CONSOLE.equals(call.metadata("user-agent"));
   }
 
   private String user(RequestContext call) {
@@ -123,7 +129,7 @@ public final class Traffic implements MethodTable.Interceptor {
     @Override
     protected void ended(GrpcStatus status, @Nullable FramedMessage response, long responseBytes) {
       long now = context().stages().enter(Stage.PROCESSING);
-      if (now - startNanos > slowNanos) {
+      if (now - startNanos > slowNanos && !isReadOfConsole(context(), key)) {
         slowCalls.add(
             slowCall(now - startNanos, status, responseBytes), context().peer().address());
       }
