@@ -25,15 +25,20 @@ final class Difference {
 
   static Json of(KeyReader keys, Request request) {
     ByteString key = request.key();
-    ByteString from = value(keys, key, request.revision("from"));
-    ByteString to = value(keys, key, request.integer("to", 0));
-    return of(request, from, to, DisplayValue.format(request));
+    Optional<ByteString> from = value(keys, key, request.revision("from"));
+    Optional<ByteString> to = value(keys, key, request.integer("to", 0));
+    return of(
+            request,
+            from.orElse(ByteString.EMPTY),
+            to.orElse(ByteString.EMPTY),
+            DisplayValue.format(request))
+        .flag("existsOnce", from.isPresent() != to.isPresent());
   }
 
   /** What writing {@code text} over the value of {@code modRevision} would change. */
   static Json preview(KeyReader keys, Request request) {
     ByteString key = request.key();
-    ByteString from = value(keys, key, request.revision("modRevision"));
+    ByteString from = value(keys, key, request.revision("modRevision")).orElse(ByteString.EMPTY);
     ByteString to = ByteString.copyFromUtf8(request.text("text"));
     Format before = new DisplayValue(key, from).as(Optional.empty()).format();
     boolean isAlike = before == new DisplayValue(key, to).as(Optional.empty()).format();
@@ -70,10 +75,8 @@ final class Difference {
     return add(json, LineDiff.of(before, after), isCut);
   }
 
-  private static ByteString value(KeyReader keys, ByteString key, long revision) {
-    return KeyReader.found(keys.read(key, revision))
-        .map(KeyValue::getValue)
-        .orElse(ByteString.EMPTY);
+  private static Optional<ByteString> value(KeyReader keys, ByteString key, long revision) {
+    return KeyReader.found(keys.read(key, revision)).map(KeyValue::getValue);
   }
 
   /** A line feed at the end begins an empty line, so that it makes a difference. */

@@ -3,6 +3,7 @@ package io.quorate.tools.console;
 import io.quorate.base.EtcdError;
 import io.quorate.client.ClientException;
 import io.quorate.tools.inspect.BadPointException;
+import io.quorate.tools.revert.Advice;
 import java.util.Locale;
 
 /** Why a request of the page has no result. */
@@ -27,6 +28,7 @@ final class Failure extends RuntimeException {
     HIDDEN(200),
     NOT_EDITABLE(200),
     CONFLICT(200),
+    LEASE_ENDED(200),
     FAILED(200),
     BAD_REQUEST(400),
     TOKEN(401),
@@ -66,7 +68,7 @@ final class Failure extends RuntimeException {
     }
     String message = String.valueOf(cause.getMessage());
     if (cause instanceof BadPointException) {
-      return new Failure(Code.BAD_POINT, message);
+      return new Failure(Code.BAD_POINT, Advice.forConsole(message));
     }
     if (cause instanceof ClientException.Refused refused) {
       return new Failure(codeOf(refused), message);
@@ -89,6 +91,7 @@ final class Failure extends RuntimeException {
       case USER_EMPTY, AUTH_FAILED, INVALID_AUTH_TOKEN -> Code.LOGIN;
       case PERMISSION_DENIED -> Code.DENIED;
       case COMPACTED -> Code.COMPACTED;
+      case LEASE_NOT_FOUND -> Code.LEASE_ENDED;
       default -> Code.FAILED;
     };
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
 /**
  * Changes of one key. Each takes effect only if the key still has the {@code modRevision} that the
  * operator saw, where 0 means that it does not exist. A key that exists keeps its lease, and one
- * that is created again gets the lease that it had.
+ * that is created again gets the lease that it had, unless the request has {@code withoutLease}.
  */
 final class KeyWrites {
   private KeyWrites() {}
@@ -59,7 +59,7 @@ final class KeyWrites {
             PutRequest.newBuilder()
                 .setKey(request.key())
                 .setValue(value)
-                .setLease(exists ? 0 : formerLease)
+                .setLease(exists || request.isSet("withoutLease") ? 0 : formerLease)
                 .setIgnoreLease(exists));
   }
 

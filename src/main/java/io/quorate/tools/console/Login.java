@@ -52,7 +52,8 @@ final class Login implements AutoCloseable {
       var probe = KeyReader.range(ByteString.copyFromUtf8("/"), 0).setSerializable(true);
       current.any().within(PROBE_MAX).call(RpcMethods.RANGE, probe.setCountOnly(true).build());
     } catch (Failure e) {
-      if (e.code() == Code.LOGIN) {
+      // After a logout, only an answer shows that the cluster needs no login.
+      if (e.code() == Code.LOGIN || current.target().token().equals(NOBODY)) {
         json.flag("login", true).label("loginMessage", e.text());
       }
     }

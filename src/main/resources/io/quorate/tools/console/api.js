@@ -10,7 +10,7 @@ const STREAMS_MAX = 4;
 
 export const token = store(localStorage.getItem('token'));
 
-/** The answer of /api/session, or {error}; null before the first one. */
+/** The answer of /api/session, with an `error` once it is unusable; null before the first one. */
 export const session = store(null);
 
 /** Another token is that of another console, for which no view or question of this page holds. */
@@ -76,7 +76,7 @@ async function answer(response) {
   if (!body.error) return body;
   if (body.error.code === 'no_leader') leaderless.set(leaderless.get() ?? {});
   const error = Object.assign(problem(body.error.code, body.error.message), { body });
-  if (error.code === 'token') session.set({ error });
+  if (error.code === 'token') session.set({ ...session.get(), error });
   throw error;
 }
 
@@ -128,12 +128,17 @@ async function readEvents(path, params, signal, onEvent) {
 /** A repeated read waits so many times as long as it took. */
 const PAUSE_FACTOR = 10;
 
+/** Whether the same request may succeed later, without anything that the user does. */
+export const isPassing = (error) =>
+  ['busy', 'ended', 'gone', 'no_leader', 'unavailable'].includes(error?.code);
+
 /** Call it when a read begins. The result of the returned function is for freshness(). */
 export function beginRead() {
   const began = performance.now();
   const known = pulse.get().revision;
-  return (revision = known) =>
-    ({ revision, due: performance.now() + PAUSE_FACTOR * (performance.now() - began) });
+  return (revision = known, error) => ({
+    revision, error, due: performance.now() + PAUSE_FACTOR * (performance.now() - began),
+  });
 }
 
 /**
@@ -142,12 +147,14 @@ export function beginRead() {
  * - poll: it changes without a revision, so it is read again all the time.
  * - scan: it is too costly to be read again unasked.
  * - fixed: it does not change.
+ * Any read but a scan is repeated after a passing failure.
  */
 export function freshness(stamp, mode) {
   const { revision } = pulse.get();
   const isKnown = revision && stamp.revision;
   const isBehind = isKnown && BigInt(revision) > BigInt(stamp.revision);
   if (mode === 'scan') return isBehind ? 'outdated' : 'current';
+  if (isPassing(stamp.error)) return 'due';
   if (mode === 'fixed' || (mode === 'follow' && isKnown && !isBehind)) return 'current';
   const wait = stamp.due - performance.now();
   if (wait <= 0) return 'due';
@@ -171,7 +178,7 @@ export function useGet(path, params = {}, { mode = 'follow', version, revisionOf
     isReading.current = true;
     get(path, params, abort.signal)
       .then((data) => ({ data, stamp: stamp(revisionOf ? revisionOf(data) : data.revision) }),
-        (error) => ({ error, stamp: stamp() }))
+        (error) => ({ error, stamp: stamp(undefined, error) }))
       .then((result) => {
         if (abort.signal.aborted) return;
         isReading.current = false;

@@ -5,10 +5,10 @@ import { shown } from '/bytes.js';
 import { cluster, followCluster, health } from '/cluster.js';
 import { useDrafts } from '/drafts.js';
 import { sentence } from '/format.js';
-import { isRestricted, readRights, rights } from '/rights.js';
+import { followRights, isRoot, rights } from '/rights.js';
 import { href, route } from '/route.js';
 import { switchTheme } from '/theme.js';
-import { Badge, Banner, Empty, IconButton, Loading, Manual, Tabs } from '/ui.js';
+import { Badge, Banner, Card, Empty, IconButton, Loading, Manual, Note, Tabs } from '/ui.js';
 import { Access } from '/views/access.js';
 import { Keys } from '/views/keys.js';
 import { Leases } from '/views/leases.js';
@@ -17,6 +17,7 @@ import { Login } from '/views/login.js';
 import { Overview } from '/views/overview.js';
 import { Space } from '/views/space.js';
 import { Undo } from '/views/undo.js';
+import { Hidden } from '/views/value.js';
 import { Writes, notice } from '/writes.js';
 
 const VIEWS = [
@@ -29,13 +30,13 @@ const VIEWS = [
   ['access', 'Access', Access],
 ];
 
-const ROOT_VIEWS = ['space', 'load', 'access'];
+const ROOT_VIEWS = ['space', 'load', 'leases', 'access'];
 
 function Health() {
   const state = cluster.use();
   const [tone, text] = health(state);
   return html`
-    ${state.data?.clusterId && html`
+    ${state.data?.clusterId && !session.get().login && html`
       <span class="mono muted" title=${session.get().endpoints?.join(', ')}>
         cluster ${state.data.clusterId}
       </span>`}
@@ -79,24 +80,35 @@ function Unsaved({ view, params }) {
     <//>`);
 }
 
-function User({ user, onLogin }) {
-  const [leaving, setLeaving] = useState(false);
-  function logOut() {
-    setLeaving(true);
-    post('logout').then(session.set, readSession).then(() => setLeaving(false));
-  }
-  if (!user) return null;
+const User = ({ user, onLogin, onLogout }) => user && html`
+  <button class="plain user" title="Log in as another user" onClick=${onLogin}>${user}</button>
+  <button class="plain" onClick=${onLogout}>Log out</button>`;
+
+const logOut = () => post('logout').then(session.set, (error) => {
+  notice.set(`The logout has failed, so you may still be logged in. ${sentence(error.message)}`);
+  return readSession();
+});
+
+/** Another console cannot save the text, and its token reloads the page. */
+function Stranded({ draft }) {
+  const [reveal, setReveal] = useState(false);
   return html`
-    <button class="plain user" title="Log in as another user" onClick=${onLogin}>${user}</button>
-    <button class="plain" disabled=${leaving} onClick=${logOut}>Log out</button>`;
+    <${Card} title="Not saved: ${draft.key ?? shown(draft.place.key.slice(0, 256))}">
+      <${Note}>Copy this text before you open the new URL.<//>
+      ${draft.original?.isSecret && !reveal
+        ? html`<${Hidden} isEdited onReveal=${() => setReveal(true)} />`
+        : html`<pre class="value" tabindex="0">${draft.text}</pre>`}
+    <//>`;
 }
 
-function Locked({ error }) {
+function Locked({ error, login }) {
+  const drafts = useDrafts();
   return error.code === 'token'
     ? html`
       <${Empty} title="This browser has no valid token">
         <p>Open the URL that <code>quorate console</code> printed when it started.</p>
-      <//>`
+      <//>
+      ${!login && drafts.map((draft) => html`<${Stranded} draft=${draft} />`)}`
     : html`
       <${Empty} title="The console does not answer">
         <p>${sentence(error.message)}</p>
@@ -108,27 +120,31 @@ function App() {
   const { view, params } = route.use();
   const now = session.use();
   const [switching, setSwitching] = useState(false);
+  const [leaving, setLeaving] = useState(false);
   const [, title, View] = VIEWS.find(([name]) => name === view) ?? VIEWS[0];
   const open = Boolean(now && !now.error);
+  const loggedIn = open && !now.login && !leaving;
   const seen = visible.use();
   useEffect(() => void readSession(), [token.use(), seen]);
   useEffect(() => (open && seen ? followCluster() : undefined), [open, seen]);
-  useEffect(() => {
-    const abort = new AbortController();
-    if (open && !now.login) readRights(abort.signal);
-    return () => abort.abort();
-  }, [now, generation.use()]);
+  const age = generation.use();
+  useEffect(() => (loggedIn && seen ? followRights() : undefined), [now, loggedIn, seen, age]);
   rights.use();
-  const offered = VIEWS.filter(([name]) => !isRestricted() || !ROOT_VIEWS.includes(name));
+  const offered = VIEWS.filter(([name]) => isRoot() || !ROOT_VIEWS.includes(name));
   useEffect(() => {
     document.title = `${title} · Quorate`;
     notice.set(null);
     setSwitching(false);
   }, [title]);
 
+  function leave() {
+    setLeaving(true);
+    logOut().then(() => setLeaving(false));
+  }
+
   function content() {
-    if (!now) return html`<${Loading} />`;
-    if (now.error) return html`<${Locked} error=${now.error} />`;
+    if (!now || leaving) return html`<${Loading} />`;
+    if (now.error) return html`<${Locked} ...${now} />`;
     if (now.login || switching) return html`<${Login} onClose=${() => setSwitching(false)} />`;
     // The key discards what another user was allowed to see.
     return html`
@@ -157,11 +173,13 @@ function App() {
             : html`<span title="Start the console with --allow-writes to change anything">
                 <${Badge}>Read-only<//>
               </span>`}
-          <${User} user=${now.user} onLogin=${() => setSwitching(true)} />`}
+          <${User} user=${now.user} onLogin=${() => setSwitching(true)} onLogout=${leave} />`}
         <${IconButton} name="theme" label="Switch between dark and light" onClick=${switchTheme} />
       </div>
     </header>
-    <main tabindex="-1">${open && html`<${Disconnected} /><${NoLeader} />`}${content()}</main>
+    <main tabindex="-1">
+      ${open && html`<${Disconnected} />`}${loggedIn && html`<${NoLeader} />`}${content()}
+    </main>
     <${Writes} />`;
 }
 

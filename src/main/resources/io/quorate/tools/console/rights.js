@@ -1,18 +1,35 @@
 // What the user may do, so that the page offers nothing else. The members enforce it.
-import { get, leaderless, session } from '/api.js';
+import { get, leaderless, reload, session } from '/api.js';
 import { raw } from '/bytes.js';
 import { store } from '/store.js';
+
+const READ_EVERY_MILLIS = 10000;
 
 /** The answer of /api/rights with its `user`; null before the first one. */
 export const rights = store(null);
 
 const current = () => (rights.get()?.user === session.get()?.user ? rights.get() : null);
 
-/** If no member can tell, as without a leader, nothing new is withheld. */
-export async function readRights(signal) {
+/** If no member can tell, the rights stay as they were, and unknown ones allow nothing. */
+async function readRights(signal) {
   const { user } = session.get();
-  const found = await get('rights', {}, signal).catch(() => current() ?? { root: true });
-  if (!signal.aborted) rights.set({ ...found, user });
+  const found = await get('rights', {}, signal).then((data) => ({ ...data, user }), () => null);
+  const known = current();
+  if (!found || signal.aborted || JSON.stringify(found) === JSON.stringify(known)) return;
+  rights.set(found);
+  if (known) reload();
+}
+
+/** Follows the user's roles until the returned function is called. */
+export function followRights() {
+  const abort = new AbortController();
+  (async () => {
+    while (!abort.signal.aborted) {
+      await readRights(abort.signal);
+      await new Promise((resume) => setTimeout(resume, READ_EVERY_MILLIS));
+    }
+  })();
+  return () => abort.abort();
 }
 
 export const isRoot = () => Boolean(current()?.root);

@@ -63,7 +63,7 @@ const FAILURES = {
   unavailable: 'No member answers',
   unsupported: 'Not available on etcd',
 };
-const FINAL = ['bad_point', 'compacted', 'not_found', 'unsupported'];
+const FINAL = ['bad_point', 'compacted', 'denied', 'not_found', 'unsupported'];
 
 /** What a restricted user may read, with `link(permission)` for those that have a page. */
 const Readable = ({ link }) => html`

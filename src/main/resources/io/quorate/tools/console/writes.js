@@ -10,7 +10,8 @@ export const notice = store(null);
 
 /**
  * Asks, and posts `body` and the dialog's fields to `path`. The request has a `title`, a `text` and
- * the label `action`, and may have `danger`, `onDone(answer)` and `onConflict(answer)`.
+ * the label `action`, and may have `danger`, `onDone(answer)` and `onConflict(answer)`, which
+ * returns whether it has shown the conflict.
  */
 export function ask(request) {
   notice.set(null);
@@ -29,33 +30,38 @@ export const Bypass = ({ bytes }) => bytes.startsWith('/registry/') && html`
 const UNKNOWN = 'This may or may not have taken effect. ';
 const isUnknown = (error) => error.code === 'unknown' || error.code === 'gone';
 
+const LEASE_ENDED = 'The lease of the key has ended, so nothing was written. '
+  + 'Without a lease, the key stays until it is deleted.';
+
+const reason = (error) => (error.code === 'lease_ended' ? LEASE_ENDED : sentence(error.message));
+
 const Failed = ({ error }) => html`
   <${Banner} tone=${isUnknown(error) ? 'warn' : 'bad'}>
-    <p>${isUnknown(error) && html`<strong>${UNKNOWN}</strong>`}${sentence(error.message)}</p>
+    <p>${isUnknown(error) && html`<strong>${UNKNOWN}</strong>`}${reason(error)}</p>
   <//>`;
 
 function Dialog({ request }) {
   const dialog = useRef();
   const [{ busy, error }, setState] = useState({});
+  const withoutLease = error?.code === 'lease_ended';
   const close = () => dialog.current?.close();
   useLayoutEffect(() => dialog.current.showModal(), []);
 
   async function write(fields) {
     setState({ busy: true });
     try {
-      const answer = await post(request.path, { ...request.body, ...fields });
+      const answer = await post(request.path, { ...request.body, ...fields, withoutLease });
       close();
       notice.set(answer.message);
       request.onDone?.(answer);
     } catch (error) {
-      if (error.code === 'conflict' && request.onConflict) {
+      if (error.code === 'conflict' && request.onConflict?.(error.body)) {
         close();
-        request.onConflict(error.body);
       } else if (dialog.current) {
         setState({ error });
       } else {
         const doubt = isUnknown(error) ? UNKNOWN : '';
-        notice.set(`${request.action}: ${doubt}${sentence(error.message)}`);
+        notice.set(`${request.action}: ${doubt}${reason(error)}`);
       }
     }
     reload();
@@ -73,9 +79,9 @@ function Dialog({ request }) {
           <button type="button" autofocus onClick=${close}>
             ${busy || error ? 'Close' : 'Cancel'}
           </button>
-          ${!error && html`
+          ${(!error || withoutLease) && html`
             <button class=${request.danger ? 'danger' : 'primary'} disabled=${busy}>
-              ${busy ? 'Working…' : request.action}
+              ${busy ? 'Working…' : withoutLease ? 'Write without a lease' : request.action}
             </button>`}
         </footer>
       </form>
@@ -85,8 +91,12 @@ function Dialog({ request }) {
 export function Writes() {
   const request = question.use();
   const message = notice.use();
-  // A question may show what only the previous user was allowed to see.
-  useLayoutEffect(() => question.set(null), [session.use()?.user]);
+  const { user, login, error } = session.use() ?? {};
+  // Both may show what only the previous user was allowed to see.
+  useLayoutEffect(() => {
+    question.set(null);
+    notice.set(null);
+  }, [user, login, Boolean(error)]);
   return html`
     ${request && html`<${Dialog} key=${request} request=${request} />`}
     <div class="notices" role="status">

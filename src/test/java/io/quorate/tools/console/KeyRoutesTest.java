@@ -261,7 +261,7 @@ class KeyRoutesTest extends StoreFixture {
     JsonNode late =
         api.post(
             "restore", "key", b64("access"), "modRevision", 0, "revision", restored.modRevision());
-    assertThat(late.at("/error/message").asString()).contains("lease not found");
+    assertThat(error(late)).isEqualTo("lease_ended");
   }
 
   @Test

@@ -4,7 +4,7 @@ import { b64, shown, typed } from '/bytes.js';
 import { draftAt, dropDraft, keepDraft } from '/drafts.js';
 import { sentence, size } from '/format.js';
 import { Banner, Loaded } from '/ui.js';
-import { Difference, Lines } from '/views/value.js';
+import { Difference, Hidden, Lines } from '/views/value.js';
 import { Bypass, ask } from '/writes.js';
 
 function Conflict({ lost: { seen, current }, ...secret }) {
@@ -38,6 +38,7 @@ function Preview({ diff, error }) {
 export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret }) {
   const form = useRef();
   const [lost, setLost] = useState(null);
+  const [comparing, setComparing] = useState(false);
   const modRevision = lost ? lost.current?.modRevision ?? '0' : original?.modRevision ?? '0';
   const place = original ? { key: bytes } : { prefix };
   const [draft] = useState(() => draftAt(place));
@@ -53,8 +54,16 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
     next(key);
   };
 
+  function onConflict({ current }) {
+    const isShown = Boolean(original && form.current);
+    if (isShown) setLost({ seen: original.modRevision, current });
+    return isShown;
+  }
+
   async function save(event) {
     event.preventDefault();
+    if (comparing) return;
+    setComparing(true);
     // The field ends its lines with LF, whatever it was given.
     const ending = original?.text.includes('\r\n') ? '\r\n' : '\n';
     const text = form.current.elements.text.value.replaceAll('\n', ending);
@@ -65,6 +74,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
       && await post('preview', { ...body, reveal: secret.reveal, unfold: true })
         .then((diff) => ({ diff }), (error) => ({ error }));
     if (!form.current) return;
+    setComparing(false);
     ask({
       title: creates ? 'Create this key?' : 'Save this value?',
       text: html`
@@ -79,7 +89,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
       path: 'put',
       body,
       onDone: () => finish(onSaved)(key),
-      onConflict: original && (({ current }) => setLost({ seen: original.modRevision, current })),
+      onConflict,
     });
   }
 
@@ -94,7 +104,7 @@ export function Editor({ bytes, original, prefix, onSaved, onClose, ...secret })
         defaultValue=${draft?.text ?? original?.text ?? ''} />
       <footer>
         <button type="button" onClick=${finish(onClose)}>Cancel</button>
-        <button class="primary">Save</button>
+        <button class="primary">${comparing ? 'Comparing…' : 'Save'}</button>
       </footer>
     </form>`;
 }
@@ -105,8 +115,9 @@ export function Edit({ bytes, reveal, onReveal, onClose }) {
   useEffect(() => {
     if (result.data) return;
     get('edit', { key: b64(bytes), reveal }).then(
-      (data) => setResult({ data }), (error) => setResult({ error }));
+      (data) => setResult({ data: { ...data, isSecret: reveal } }), (error) => setResult({ error }));
   }, []);
+  if (result.data?.isSecret && !reveal) return html`<${Hidden} isEdited onReveal=${onReveal} />`;
   return html`
     <${Loaded} result=${result}>
       ${(original) => html`

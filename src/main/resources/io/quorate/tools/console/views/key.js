@@ -26,6 +26,11 @@ const remove = ({ key, modRevision }) => ask({
   action: 'Delete', danger: true, path: 'delete', body: { key: key.b64, modRevision },
 });
 
+function whyNotEditable({ value }) {
+  if (value.hidden) return 'Reveal the value to edit it';
+  return value.editable ? null : 'Only text with uniform line endings can be edited';
+}
+
 function Lease({ id }) {
   const { data, error } = useGet('lease', { id }, { mode: 'poll' });
   const left = data && `${seconds(data.ttl)} of ${seconds(data.grantedTtl)} left`;
@@ -135,8 +140,7 @@ export function Key({ bytes, params, separator, link }) {
       <div class="actions">
         ${reveal && html`<button onClick=${() => setReveal(false)}>Hide</button>`}
         ${current && html`
-          <button disabled=${!current.value.editable || current.value.hidden}
-            title=${current.value.editable ? null : 'Only text with uniform line endings can be edited'}
+          <button disabled=${Boolean(whyNotEditable(current))} title=${whyNotEditable(current)}
             onClick=${() => setEditing(true)}>Edit</button>
           <button onClick=${() => remove(current)}>Delete</button>`}
         <${Reload} />

@@ -10,7 +10,7 @@ import { Tree } from '/views/tree.js';
 /** Whether the search field gets the focus as soon as it appears. */
 let wantsSearch = false;
 
-const NO_SELECTION = { prefix: null, from: null, point: null, only: null, since: null };
+const NO_SELECTION = { prefix: null, page: null, point: null, only: null, since: null };
 
 addEventListener('keydown', (event) => {
   if (event.key !== '/' || event.target.closest('input, textarea, dialog')) return;
@@ -53,7 +53,7 @@ function Filter({ root, separator, search, deleted }) {
       <input name="separator" aria-label="Separator" title="What separates the levels" />
       <label class="check">
         <input type="checkbox" checked=${deleted}
-          onChange=${() => go(hrefWith({ deleted: deleted ? null : '1', from: null }))} />
+          onChange=${() => go(hrefWith({ deleted: deleted ? null : '1', page: null }))} />
         Show deleted keys
       </label>
     </form>`;

@@ -1,5 +1,5 @@
 import { html, useEffect, useRef, useState } from '/lib/preact.js';
-import { generation, stream, visible } from '/api.js';
+import { POLL_MILLIS, generation, isPassing, stream, visible } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
 import { clock, plural } from '/format.js';
 import { Badge, Empty, Failure, Icon, Note, Table } from '/ui.js';
@@ -13,6 +13,7 @@ const ROWS_MAX = 200;
 function useChanges({ prefix, bytes }, active) {
   const [rows, setRows] = useState([]);
   const [status, setStatus] = useState({});
+  const [attempt, setAttempt] = useState(0);
   const seen = useRef({}).current;
   useEffect(() => {
     if (!active) return undefined;
@@ -38,12 +39,23 @@ function useChanges({ prefix, bytes }, active) {
     const target = bytes
       ? { key: b64(bytes), after: seen.revision }
       : { prefix: b64(prefix), after: seen.revision ?? 0 };
-    setStatus({});
+    let retry;
+    function onEnd(error) {
+      if (abort.signal.aborted) return;
+      setStatus({ error });
+      if (isPassing(error) || error.code === 'compacted') {
+        retry = setTimeout(() => setAttempt(attempt + 1), POLL_MILLIS);
+      }
+    }
+    setStatus(({ error }) => ({ error }));
     stream('watch', target, abort.signal,
       (name, data) => (name === 'ready' ? onReady(data) : onChanges(data)))
-      .catch((error) => abort.signal.aborted || setStatus({ error }));
-    return () => abort.abort();
-  }, [active, generation.use()]);
+      .catch(onEnd);
+    return () => {
+      abort.abort();
+      clearTimeout(retry);
+    };
+  }, [active, attempt, generation.use()]);
   return { rows, ...status };
 }
 

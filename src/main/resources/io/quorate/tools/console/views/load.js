@@ -1,15 +1,18 @@
-import { html, useRef, useState } from '/lib/preact.js';
+import { html, useRef } from '/lib/preact.js';
 import { useGet } from '/api.js';
 import { raw } from '/bytes.js';
 import { clock, millis, rate, seconds, size } from '/format.js';
-import { href } from '/route.js';
-import { Badge, Banner, Card, KeyLink, Loaded, Meter, Note, Table } from '/ui.js';
+import { flag, href } from '/route.js';
+import { Badge, Banner, Card, KeyLink, Loaded, Loading, Meter, Note, Table } from '/ui.js';
 
 const ROWS = 10;
 const HINTS = {
   unsupported: 'Only Quorate counts calls by prefix, user and host, and keeps the slow ones.',
   denied: 'The load reveals the names of keys and users, so it needs the role root.',
 };
+
+/** The members count only from the first question on. */
+const isCounted = (top) => top?.windowMillis >= 500;
 
 const method = (name) => name.replace(/^\/[^/]*\./, '');
 
@@ -93,19 +96,17 @@ function Top({ top }) {
 }
 
 export function Load() {
-  const [paused, setPaused] = useState(false);
-  const newest = useGet('top', { limit: ROWS }, { mode: paused ? 'fixed' : 'poll' });
-  const result = useRef();
-  if (!paused) result.current = newest;
+  const [paused, setPaused] = flag('paused');
+  const result = useRef({});
+  const isFrozen = paused && isCounted(result.current.data);
+  const newest = useGet('top', { limit: ROWS }, { mode: isFrozen ? 'fixed' : 'poll' });
+  if (!isFrozen) result.current = newest;
   const top = result.current.data;
+  if (top && !isCounted(top)) return html`<${Loading}>The members have begun to count calls…<//>`;
   return html`
     ${top && html`
       <div class="bar page">
-        <h2>
-          ${top.windowMillis < 500
-            ? 'The members have begun to count calls'
-            : `Calls to all members in the last ${seconds(top.windowMillis / 1000)}`}
-        </h2>
+        <h2>Calls to all members in the last ${seconds(top.windowMillis / 1000)}</h2>
         <button onClick=${() => setPaused(!paused)}>${paused ? 'Resume' : 'Pause'}</button>
       </div>`}
     <${Loaded} result=${result.current} hints=${HINTS}>

@@ -111,7 +111,7 @@ function Summary({ data }) {
   };
   return html`
     <dl class="card stats">
-      <${Stat} label="Cluster" hint=${data.clusterId}>${health({ data })[1]}<//>
+      <${Stat} label="Cluster" hint=${data.clusterId}>${health(cluster.get())[1]}<//>
       <${Stat} label="Leader" hint=${leader && `term ${leader.term}`}>
         ${data.leader ? nameOf(data.leader) : 'None'}
       <//>
@@ -226,7 +226,7 @@ function Plots({ data }) {
       ${PLOTS.filter((plot) => plot.extensive !== !extensive).map((plot) =>
         html`<${Plot} key=${plot.field} ...${plot} members=${data.members} marks=${marks} />`)}
     </div>
-    ${!extensive && html`
+    ${!extensive && data.members.some((member) => member.product) && html`
       <small>
         Members report the latencies of calls only with <code>--metrics=extensive</code>.
       </small>`}`;

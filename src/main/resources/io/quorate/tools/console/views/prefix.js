@@ -4,7 +4,7 @@ import { useGet } from '/api.js';
 import { b64, raw, shown } from '/bytes.js';
 import { draftAt } from '/drafts.js';
 import { count, moment, plural, size } from '/format.js';
-import { isRestricted, mayWriteUnder } from '/rights.js';
+import { isRestricted, isRoot, mayWriteUnder } from '/rights.js';
 import { go, href, hrefWith } from '/route.js';
 import { Badge, Empty, LeaseLink, Loaded, Note, Path, Reload, Table } from '/ui.js';
 import { Editor } from '/views/editor.js';
@@ -87,7 +87,7 @@ function Rows({ keys, prefix, params, link }) {
 }
 
 function Contents({ prefix, params, link, space }) {
-  const from = /^[\w-]+$/.test(params.from ?? '') ? params.from : null;
+  const from = /^[\w-]+$/.test(params.page ?? '') ? params.page : null;
   const asked = { prefix: b64(prefix), from, deleted: Boolean(params.deleted) };
   const mode = useRef('follow');
   const result = useGet('prefix', asked, { mode: mode.current });
@@ -108,8 +108,8 @@ function Contents({ prefix, params, link, space }) {
         ${(from || page.next) && html`
           <${Note}>
             The order applies to the ${plural(page.keys.length, 'key')} of this page.
-            ${from && html` <a href=${hrefWith({ from: null })}>First page</a>`}
-            ${page.next && html` <a href=${hrefWith({ from: page.next })}>Next page</a>`}
+            ${from && html` <a href=${hrefWith({ page: null })}>First page</a>`}
+            ${page.next && html` <a href=${hrefWith({ page: page.next })}>Next page</a>`}
           <//>`}`}
     <//>`;
 }
@@ -139,7 +139,7 @@ export function Prefix(props) {
           : 'All keys'}
       </h2>
       <div class="actions">
-        ${!isRestricted() && html`<a class="button" href=${space}>Space</a>`}
+        ${isRoot() && html`<a class="button" href=${space}>Space</a>`}
         ${prefix && html`<a class="button" href=${hrefWith({ root: prefix })}>Show only this</a>`}
         ${mayWriteUnder(prefix) && html`<button onClick=${() => setCreating(true)}>New key</button>`}
         <${Reload} />

@@ -35,8 +35,12 @@ async function extend(level, wanted, readPage) {
   return { entries, next, scanned, revision };
 }
 
+/** Whether `child` would be on a page of the level that is not loaded. */
+const isBeyond = (level, child) =>
+  Boolean(child && level?.next && child > (level.entries.at(-1)?.bytes ?? ''));
+
 /** Returns the levels by prefix, and functions that read one anew and that read more of it. */
-function useLevels({ separator, search, deleted }) {
+function useLevels({ separator, search, deleted }, childOf) {
   const NONE = { entries: [], scanned: 0 };
   const levels = useRef(new Map()).current;
   const [, rendered] = useState();
@@ -48,14 +52,17 @@ function useLevels({ separator, search, deleted }) {
       prefix: b64(prefix), from, deleted,
       ...(search ? { part: b64(search) } : { separator: b64(separator) }),
     }, abort.signal);
-    const when = { age: generation.get(), pulse: pulse.get() };
+    const sought = childOf(prefix);
+    const when = { age: generation.get(), pulse: pulse.get(), sought };
     const stamp = beginRead();
     const pending = { ...(levels.get(prefix) ?? NONE), loading: true, ...when };
     levels.set(prefix, pending);
     rendered({});
     const level = await extend(start, wanted, readPage).catch((error) => ({ ...start, error }));
+    const far = isBeyond(level, sought) && await readPage(b64(sought)).then(
+      (page) => page.children.map(entry).find((each) => each.bytes === sought), () => null);
     if (levels.get(prefix) !== pending) return;
-    levels.set(prefix, { ...level, ...when, stamp: stamp(level.revision) });
+    levels.set(prefix, { ...level, ...when, far, stamp: stamp(level.revision, level.error) });
     rendered({});
   }
 
@@ -67,21 +74,25 @@ function useLevels({ separator, search, deleted }) {
   ];
 }
 
-/** The visible rows below a prefix. A last row stands for what is not loaded. */
+/**
+ * The visible rows below a prefix. One row stands for what is not loaded, and only the entry
+ * that leads to the selection can follow it.
+ */
 function rowsOf(prefix, depth, levels, isOpen) {
   const level = levels.get(prefix) ?? { entries: [], loading: true };
-  const rows = level.entries.flatMap((each, i) => {
+  const branch = (each, position) => {
     const open = each.kind === 'prefix' ? isOpen(each.bytes, level) : null;
-    const row = { ...each, depth, parent: prefix, open, position: i + 1 };
+    const row = { ...each, depth, parent: prefix, open, position };
     row.siblings = level.next ? -1 : level.entries.length;
     return open ? [row, ...rowsOf(each.bytes, depth + 1, levels, isOpen)] : [row];
-  });
+  };
+  const rows = level.entries.flatMap((each, i) => branch(each, i + 1));
   if (level.next || level.error || (level.loading && !level.stamp)) {
     const failed = level.error && `Try again: ${level.error.message}`;
     const name = level.loading && !level.stamp ? 'Loading…' : failed || 'Show more';
     rows.push({ id: `more${prefix}`, kind: 'more', name, depth, parent: prefix, level });
   }
-  return rows;
+  return level.far ? rows.concat(branch(level.far)) : rows;
 }
 
 const Row = ({ row, selected, focusable, onClick, onFocus }) => html`
@@ -162,7 +173,9 @@ const readable = ({ scope, key }) => (scope === 'prefix' || scope === 'key')
 
 /** `selected` is {kind, bytes}. A change of the other properties needs a new component. */
 export function Tree({ root, separator, search, deleted, selected, onSelect }) {
-  const [levels, readAnew, readMore] = useLevels({ separator, search, deleted });
+  const childOf = (prefix) => !search && selected?.bytes.startsWith(prefix)
+    && (ancestors(selected.bytes, separator, prefix.length)[0] ?? selected.bytes);
+  const [levels, readAnew, readMore] = useLevels({ separator, search, deleted }, childOf);
   const [chosen, setChosen] = useState(new Map());
   const clicked = useRef();
   const selectedId = selected && selected.kind + selected.bytes;
@@ -184,7 +197,10 @@ export function Tree({ root, separator, search, deleted, selected, onSelect }) {
     ancestors(selected.bytes, separator, root.length).forEach((prefix) => setOpen(prefix, true));
   }, [selectedId]);
   useEffect(() => {
-    needed.filter((prefix) => isOld(levels.get(prefix))).forEach(readAnew);
+    const lacks = (level, child) => isBeyond(level, child) && level.sought !== child;
+    needed
+      .filter((prefix) => isOld(levels.get(prefix)) || lacks(levels.get(prefix), childOf(prefix)))
+      .forEach(readAnew);
   });
 
   function onActivate(row) {

@@ -42,7 +42,7 @@ function Filters({ params }) {
         </label>`)}
       <label class="check">
         <input type="checkbox" name="all" defaultChecked=${Boolean(params.all)} />
-        Routine too (--all)
+        Show routine deletions
       </label>
       <button>Filter</button>
     </form>`;
@@ -106,8 +106,8 @@ function Chosen({ params, onDone }) {
   return html`
     <${Card} title=${title} aside=${html`<a href=${hrefWith(LIST)}>Back to the list</a>`}>
       <div class="bar">
-        <${Option} name="exact" params=${params}>Overwrite keys that exist again (--exact)<//>
-        <${Option} name="beside" params=${params}>Include routine deletions (--all)<//>
+        <${Option} name="exact" params=${params}>Overwrite keys that exist again<//>
+        <${Option} name="beside" params=${params}>Include routine deletions<//>
       </div>
       <${Note}>
         First stop the tool that deletes. <${Manual} at="docs/operate/undo.md" />

@@ -39,9 +39,9 @@ export function Text({ value: { text, format } }) {
   return html`<pre class="value ${format}" tabindex="0" aria-label="Value">${content}</pre>`;
 }
 
-export const Hidden = ({ onReveal }) => html`
+export const Hidden = ({ isEdited, onReveal }) => html`
   <${Empty} title=${html`<${Icon} name="lock" /> This value is a secret`}>
-    <p>It has not been sent to the browser.</p>
+    <p>${isEdited ? 'Your text is kept.' : 'It has not been sent to the browser.'}</p>
     <button onClick=${onReveal}>Reveal</button>
   <//>`;
 
@@ -61,6 +61,9 @@ export const Fold = ({ unfold, setUnfold }) => html`
   </button>`;
 
 export function Lines({ diff }) {
+  if (diff.same && diff.existsOnce) {
+    return html`<${Empty} title="The key is empty at one revision, and missing at the other" />`;
+  }
   if (diff.same) return html`<${Empty} title="The values are equal" />`;
   return html`
     ${diff.added + diff.removed > 0

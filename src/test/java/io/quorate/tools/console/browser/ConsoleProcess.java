@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code quorate console} in a child process, with the URL that it printed. */
 record ConsoleProcess(Process process, String url) implements AutoCloseable {
@@ -17,8 +18,10 @@ record ConsoleProcess(Process process, String url) implements AutoCloseable {
       throws IOException {
     String endpoints =
         members.stream().map(ServerProcess::clientUrl).collect(Collectors.joining(","));
-    List<String> command = new ArrayList<>(List.of("bin/quorate", "console", "--port=0"));
-    command.addAll(List.of("--endpoints=" + endpoints, "--command-timeout=60s"));
+    List<String> command = new ArrayList<>(List.of("bin/quorate", "console"));
+    Stream.of("--port=0", "--endpoints=" + endpoints, "--command-timeout=60s")
+        .filter(usual -> Stream.of(flags).noneMatch(it -> it.startsWith(usual.split("=", 2)[0])))
+        .forEach(command::add);
     command.addAll(List.of(flags));
     Path output = Files.createTempFile(folder, "console", ".txt");
     Process process =

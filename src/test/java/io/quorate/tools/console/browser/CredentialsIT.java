@@ -4,6 +4,8 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static io.quorate.client.blocking.BlockingClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.quorate.base.WaitLimit;
 import io.quorate.client.Auth;
@@ -12,6 +14,7 @@ import io.quorate.client.Auth.Permission.Access;
 import io.quorate.client.Client;
 import io.quorate.client.ClientException.Refused;
 import io.quorate.client.Interval;
+import io.quorate.client.Put;
 import io.quorate.net.tls.TestAuthority;
 import io.quorate.net.tls.TlsContext.KeyFiles;
 import io.quorate.testkit.ServerProcess;
@@ -30,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** The page with a client certificate, and with a login that expires or ends. */
 @Tag("console")
 class CredentialsIT {
+  private static final String[] FOR_EVERYONE = {"Overview", "Keys", "Undo"};
+  private static final Route.FulfillOptions NO_LEADER =
+      new Route.FulfillOptions().setBody("{\"error\":{\"code\":\"no_leader\",\"message\":\"\"}}");
+
   @TempDir Path folder;
   @AutoClose private final Chromium chromium = Chromium.start();
 
@@ -90,13 +97,67 @@ class CredentialsIT {
   }
 
   @Test
+  void offersOnlyWhatTheRolesAreKnownToAllow() throws IOException {
+    try (ServerProcess member = ServerProcess.start(Servers.underTest(), folder, List.of());
+        Client anonymous = PageIT.clientOf(List.of(member));
+        Client root = rootOf(member);
+        ConsoleProcess console = ConsoleProcess.start(List.of(member), folder, "--allow-writes");
+        Tab tab = chromium.tab(console)) {
+      enableAuth(anonymous);
+      await(root.auth().grantRole("app", "root"));
+      Locator tabs = tab.page.locator(".top .tabs a");
+      tab.page.route("**/api/rights*", route -> route.fulfill(NO_LEADER));
+      tab.withToken().logIn("app", "sesame");
+      assertThat(tab.row("Members", "leader")).isVisible();
+      assertThat(tabs).hasText(FOR_EVERYONE);
+      assertThat(tab.button("Defragment")).hasCount(0);
+
+      tab.page.unroute("**/api/rights*");
+      assertThat(tab.button("Defragment")).isVisible();
+      await(root.auth().revokeRole("app", "root"));
+      assertThat(tabs).hasText(FOR_EVERYONE);
+      assertThat(tab.button("Defragment")).hasCount(0);
+
+      for (long lease = 1; lease <= 2; lease++) {
+        await(root.leases().grant(lease, Duration.ofHours(1)));
+        root.blocking().put(Put.of(lease == 1 ? "/app/own" : "/other", "v").withLease(lease));
+      }
+      tab.open("leases?id=1");
+      assertThat(tab.card("Lease 1")).containsText("/app/own");
+      assertThat(tab.card("Leases")).hasCount(0);
+    }
+  }
+
+  @Test
+  void saysThatALogoutHasFailedAndNeedsNoMemberForIt() throws IOException {
+    try (ServerProcess member = ServerProcess.start(Servers.underTest(), folder, List.of());
+        Client anonymous = PageIT.clientOf(List.of(member));
+        ConsoleProcess console = ConsoleProcess.start(List.of(member), folder);
+        Tab tab = chromium.tab(console)) {
+      enableAuth(anonymous);
+      tab.withToken().logIn("root", "sesame");
+      tab.failNext("logout", "busy");
+      tab.button("Log out").click();
+      assertThat(tab.page.locator(".notice")).containsText("The logout has failed");
+
+      member.kill();
+      tab.button("Log out").click();
+      assertThat(tab.button("Log in")).isVisible();
+      assertThat(tab.page.locator(".notice")).hasCount(0);
+    }
+  }
+
+  private static Client rootOf(ServerProcess member) {
+    return Client.at(member.clientUrl()).user("root", "sesame").callTimeout(WaitLimit.MAX).open();
+  }
+
+  @Test
   void outlastsItsTokenAndKeepsADraftOverALogin() throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "s".repeat(32));
     List<String> flags = List.of("--auth-token=jwt,sign-method=HS256,ttl=10s,priv-key=" + secret);
     try (ServerProcess member = ServerProcess.start(Servers.underTest(), folder, flags);
         Client anonymous = PageIT.clientOf(List.of(member));
-        Client root =
-            Client.at(member.clientUrl()).user("root", "sesame").callTimeout(WaitLimit.MAX).open();
+        Client root = rootOf(member);
         ConsoleProcess console = ConsoleProcess.start(List.of(member), folder, "--allow-writes");
         Tab tab = chromium.tab(console)) {
       enableAuth(anonymous);

@@ -293,6 +293,7 @@ class PageIT {
       store.put("/busy/" + MARKUP, "v");
       return tab.row("Slow calls", MARKUP).count() > 0;
     });
+    assertThat(tab.card("Slow calls")).not().containsText(Pattern.compile("Top|Usage"));
   }
 
   @Test
@@ -493,7 +494,7 @@ class PageIT {
   }
 
   @Test
-  void refusesToBringBackAKeyWhoseLeaseHasEnded() {
+  void asksBeforeItBringsBackAKeyWithoutItsEndedLease() {
     long lease = LEASE + 1;
     await(client.leases().grant(lease, Duration.ofHours(1)));
     store.put(Put.of("/lock", "holder").withLease(lease));
@@ -506,12 +507,15 @@ class PageIT {
     tab.shows("Nothing was written");
     tab.button("Save").click();
     dialog.locator("button.primary").click();
-    assertThat(dialog).containsText("lease not found");
+    assertThat(dialog).containsText("The lease of the key has ended");
     tab.answer("Close");
     tab.link("History").click();
     tab.button("Put back").click();
     dialog.locator("button.primary").click();
-    assertThat(dialog).containsText("lease not found");
+    assertThat(dialog).containsText("The lease of the key has ended");
+    assertThat(store.get("/lock")).isEmpty();
+    tab.confirm("Write without a lease", "/lock");
+    assertThat(store.get("/lock").orElseThrow().lease()).isZero();
   }
 
   @Test
@@ -685,6 +689,8 @@ class PageIT {
   void showsTheSurvivorsKeysUntilAMajorityIsBack() {
     ServerProcess second =
         members.stream().filter(ServerProcess::isAlive).findFirst().orElseThrow();
+    // The rights can be read only while there is a leader.
+    assertThat(tab.button("Defragment")).hasCount(2);
     second.kill();
     tab.shows("No leader: 1 of 3 members answers");
     tab.shows("runbook.md#quoratenoleader");
@@ -730,8 +736,7 @@ class PageIT {
     assertThat(tab.find(AriaRole.TEXTBOX, "Only under the prefix")).hasValue("/app/");
     tab.item("config").click();
     assertThat(tab.value()).containsText("replicas");
-    assertThat(tab.page.locator(".top .tabs a"))
-        .hasText(new String[] {"Overview", "Keys", "Undo", "Leases"});
+    assertThat(tab.page.locator(".top .tabs a")).hasText(new String[] {"Overview", "Keys", "Undo"});
     assertThat(tab.page.locator(".detail header button")).hasCount(1);
     tab.link("Undo").click();
     tab.link("/app/").click();

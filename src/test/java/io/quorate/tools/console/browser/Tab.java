@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import io.quorate.base.WaitLimit;
 import java.util.ArrayList;
@@ -60,6 +61,20 @@ final class Tab implements AutoCloseable {
     page.waitForCondition(() -> errors.size() >= count);
     Assertions.assertThat(errors).hasSize(count).allMatch(error -> error.contains("status of 401"));
     errors.clear();
+  }
+
+  /** Forgets the failed requests to a console that has stopped or was replaced. */
+  void forgetsFailedRequests() {
+    errors.removeIf(error -> error.startsWith("Failed to load resource"));
+  }
+
+  /** Lets the console answer the next request to {@code path} with an error. */
+  void failNext(String path, String code) {
+    String body = "{\"error\":{\"code\":\"%s\",\"message\":\"no answer\"}}".formatted(code);
+    page.route(
+        "**/api/" + path + "*",
+        route -> route.fulfill(new Route.FulfillOptions().setBody(body)),
+        new Page.RouteOptions().setTimes(1));
   }
 
   void open(String route) {

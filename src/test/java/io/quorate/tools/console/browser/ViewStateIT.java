@@ -17,6 +17,7 @@ import io.quorate.testkit.ServerProcess;
 import io.quorate.testkit.Servers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -203,6 +204,130 @@ class ViewStateIT {
     tab.open("keys?tab=history&key=" + key);
     tab.page.locator(".changes").scrollIntoViewIfNeeded();
     assertThat(tab.button("Put back")).isInViewport(whole);
+    assertThat(tab.page.locator(".changes .scroll")).hasJSProperty("scrollLeft", 0);
+    assertThat(tab.page.locator(".changes td.actions").first()).hasCSS("position", "static");
+  }
+
+  @Test
+  void showsWholeKeysInANarrowWindow() {
+    String key = "/registry/deployments/checkout-production/payment-gateway";
+    store.put(key, "v");
+    store.delete(key);
+    store.put(key, "v".repeat(2_000));
+    tab.page.setViewportSize(390, 800);
+    for (String view : List.of("undo?prefix=/registry/", "space?prefix=/registry/")) {
+      tab.open(view);
+      Locator cell = tab.page.locator("td.clip", new Page.LocatorOptions().setHasText(key));
+      assertThat(cell.evaluate("it => it.scrollWidth - it.clientWidth")).as(view).isEqualTo(0);
+      tab.fitsItsWidth();
+    }
+  }
+
+  @Test
+  void coversTheEditorOfAHiddenSecret() {
+    store.put("/vault/password", "sesame");
+    tab.open("keys?key=/vault/password");
+    assertThat(tab.button("Edit")).hasAttribute("title", "Reveal the value to edit it");
+    tab.button("Reveal").click();
+    tab.button("Edit").click();
+    editor().fill("open sesame");
+    tab.button("Hide").click();
+    tab.shows("Your text is kept");
+    assertThat(editor()).hasCount(0);
+
+    tab.button("Reveal").click();
+    tab.link("Overview").click();
+    tab.shows("Not saved yet");
+    tab.page.goBack();
+    tab.shows("Your text is kept");
+    tab.button("Reveal").click();
+    assertThat(editor()).hasValue("open sesame");
+  }
+
+  @Test
+  void reportsAConflictAfterTheEditorIsGone() {
+    store.put("/left", "first");
+    tab.open("keys?key=/left");
+    tab.button("Edit").click();
+    editor().fill("mine");
+    store.put("/left", "theirs");
+    tab.button("Save").click();
+    assertThat(tab.page.locator("dialog")).isVisible();
+    tab.page.goBack();
+    assertThat(editor()).hasCount(0);
+    tab.answer("Save");
+    assertThat(tab.page.locator("dialog")).containsText("nothing was written");
+  }
+
+  @Test
+  void showsThatASaveWaits() {
+    store.put("/waiting", "v");
+    tab.page.route("**/api/preview", held -> {});
+    tab.open("keys?key=/waiting");
+    tab.button("Edit").click();
+    tab.button("Save").click();
+    assertThat(tab.button("Comparing…")).isVisible();
+  }
+
+  @Test
+  void keepsTheSelectedLeaseInView() {
+    for (long id = 1; id <= 60; id++) {
+      BlockingClient.await(client.leases().grant(id, Duration.ofHours(1)));
+    }
+    for (int width : List.of(1280, 390)) {
+      tab.page.setViewportSize(width, 600);
+      tab.open("leases");
+      tab.row("Leases", "").nth(width == 390 ? 1 : 45).locator("a").click();
+      assertThat(tab.page.locator(".pinned dl")).isInViewport();
+    }
+  }
+
+  @Test
+  void keepsAComparisonAndTellsAnEmptyValueFromNone() {
+    long empty = store.put("/compared", "").revision();
+    long deleted = store.delete("/compared").revision();
+    store.put("/compared", "v");
+    tab.open("keys?key=/compared&tab=history&from=" + empty + "&to=" + deleted);
+    tab.find(AriaRole.CHECKBOX, "Show deleted keys").check();
+    assertThat(tab.page).hasURL(Pattern.compile("deleted=1"));
+    tab.shows("From revision " + empty + " to " + deleted);
+    tab.shows("empty at one revision, and missing at the other");
+  }
+
+  @Test
+  void showsALinkedKeyBeyondTheLoadedPartOfTheTree() {
+    tab.open("keys?key=/bulk/00250");
+    assertThat(tab.item("00250")).hasAttribute("aria-selected", "true");
+    assertThat(tab.item("00250")).isInViewport();
+    tab.item("Show more").click();
+    assertThat(tab.item("00251")).isAttached();
+    assertThat(tab.item("00250")).hasCount(1);
+  }
+
+  @Test
+  void keepsTheLoadPausedOverAReload() {
+    tab.open("load");
+    tab.button("Pause").click();
+    assertThat(tab.button("Resume")).isVisible();
+    tab.page.reload();
+    assertThat(tab.button("Resume")).isVisible();
+  }
+
+  @Test
+  void namesItsOwnControlsInAdvice() {
+    tab.open("undo?prefix=shop");
+    tab.shows("For a Kubernetes namespace, use the field Namespace.");
+    tab.open("undo?deletion=1");
+    tab.shows("choose one on the Undo page");
+  }
+
+  @Test
+  void repeatsReadsAfterAPassingFailure() {
+    store.put("/passing", "v");
+    List.of("tree", "value").forEach(path -> tab.failNext(path, "unavailable"));
+    tab.open("keys?key=/passing");
+    assertThat(tab.value()).hasText("v");
+    assertThat(tab.item("passing")).isVisible();
   }
 
   @Test
