@@ -77,8 +77,8 @@
 
     <!-- The JUnit tags of the suites, which mvn verify leaves out. SuitesTest checks their use. -->
     <test.suites>artifacts | chaos | clients | console | etcd | java-client | kubernetes | large | load | member | seeded | simulation | soak | takeover | tools</test.suites>
-    <test.groups/>
-    <test.excluded.groups>slow | ${test.suites}</test.excluded.groups>
+    <test.groups>!slow</test.groups>
+    <test.excluded.groups>${test.suites}</test.excluded.groups>
     <!-- These tests need Playwright, which only the suite console downloads. -->
     <test.uncompiled>**/console/browser/**</test.uncompiled>
     <!-- One more than the cores that the build is made for, since many tests wait. -->
@@ -1018,7 +1018,7 @@
     </plugins>
   </build>
 
-  <!-- CONTRIBUTING.md has a table of these. -->
+  <!-- docs/internals/verification.md has a table of these. -->
   <profiles>
     <!-- What the integrations compile against. They load only in applications that have it. -->
     <profile>
@@ -1368,7 +1368,7 @@
         </property>
       </activation>
       <properties>
-        <test.excluded.groups>${test.suites}</test.excluded.groups>
+        <test.groups/>
       </properties>
     </profile>
     <!-- mvn -Pfast -Dtest=NAME: compiles only the changed files, without checks, and runs a test. -->
@@ -1376,6 +1376,7 @@
       <id>fast</id>
       <properties>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <test.groups/>
         <test.excluded.groups/>
         <test.forks>1</test.forks>
       </properties>
@@ -1385,14 +1386,6 @@
           resources:testResources compiler:testCompile surefire:test
         </defaultGoal>
       </build>
-    </profile>
-    <!-- Tests inside the JVM that take seconds each, mostly because they start members. -->
-    <profile>
-      <id>slow</id>
-      <properties>
-        <test.groups>slow</test.groups>
-        <test.excluded.groups>${test.suites}</test.excluded.groups>
-      </properties>
     </profile>
     <!-- mvn verify -Dsuite=NAME: the tests of one suite, at full size. -->
     <profile>

@@ -147,12 +147,14 @@ class SuitesTest {
 
   @Test
   void theGuideHasEachProfile() throws IOException {
-    assertThat(rowsOfTheGuide("Profiles")).isEqualTo(find("pom.xml", "<profile>\\s*<id>(.*)<"));
+    assertThat(rowsOfTheGuide("Maven profiles"))
+        .isEqualTo(find("pom.xml", "<profile>\\s*<id>(.*)<"));
   }
 
   /** Returns the names in the first column of the tables under a heading. */
   private static List<String> rowsOfTheGuide(String heading) throws IOException {
-    String section = find("CONTRIBUTING.md", "(?s)^### " + heading + "$(.*?)^#").get(0);
+    String section =
+        find("docs/internals/verification.md", "(?s)^## " + heading + "$(.*?)^#").get(0);
     return section
         .lines()
         .filter(row -> row.startsWith("| `"))
