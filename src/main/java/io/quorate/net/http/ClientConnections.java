@@ -21,19 +21,19 @@ import org.slf4j.Logger;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The HTTP connections of all ports of a member, as holders of its heap. The account refuses those
- * that hold much; this class takes memory back from those that do not release it. Connections
- * themselves are charged to their host, so that a leak is stopped like one large client.
- * Thread-safe.
+ * The HTTP connections of all ports of a member. The heap account refuses new requests of a client
+ * that holds too much; this class closes the connections that do not release what they hold. The
+ * memory of idle connections is charged to their host, so a host that leaks connections is limited
+ * like one large client. Thread-safe.
  */
 public final class ClientConnections {
   /** How often {@link #sweep} is to be called. */
   public static final Duration SWEEP = Duration.ofSeconds(1);
 
   /**
-   * How many connections stay open although the account has no room for them, so that health checks
-   * and operators still get in. A further one displaces an old one, which is asked to leave. As
-   * many may be leaving, so that their calls can end; beyond that, one of them is closed.
+   * How many connections are admitted although the heap account is full, so that health checks and
+   * operators still get in. Each further one makes an older one shut down gracefully. If more than
+   * this number are shutting down, one of those is aborted.
    */
   static final int OVER_BUDGET_MAX = 32;
 
@@ -52,9 +52,9 @@ public final class ClientConnections {
   }
 
   private final HeapAccount account;
-  // So many connections can fill their whole window with messages that must then wait.
+  // Limits the connections with a large flow-control window, since each may buffer all of it.
   private final Semaphore largeWindows;
-  // Changed under its own lock.
+  // Read without a lock. Changes lock the map, so that no host is removed as it gains a connection.
   private final Map<String, Host> hosts = new ConcurrentHashMap<>();
   private volatile boolean isPaused;
 
@@ -123,7 +123,10 @@ public final class ClientConnections {
     }
   }
 
-  /** Prefers an unused one, but spares the newer half, whose first requests may be under way. */
+  /**
+   * Removes the oldest connection that has made no request, or else the oldest of all. The newer
+   * half does not count as unused, since its first requests may be on their way.
+   */
   private static ConnectionMemory removeOld(Set<ConnectionMemory> oldestFirst) {
     Stream<ConnectionMemory> older = oldestFirst.stream().limit(OVER_BUDGET_MAX / 2);
     ConnectionMemory chosen =
@@ -156,7 +159,7 @@ public final class ClientConnections {
     synchronized (overBudget) {
       overBudget.entrySet().removeIf(entry -> entry.getKey().admitLater(entry.getValue()));
       wantedBytes = overBudget.values().stream().mapToLong(Integer::longValue).sum();
-      // Room for all that arrived since the last sweep, or a fast leak would outrun the evictions.
+      // Also evicts for the displaced ones, so that evictions keep up with a fast leak.
       wantedBytes += displacedBytes;
       displacedBytes = 0;
     }
@@ -256,9 +259,9 @@ public final class ClientConnections {
   }
 
   /**
-   * Closes the connections that have recently sent most, and half of all bytes together. As long as
-   * any sends more than it usually does, only that excess counts. So a client that is always busy,
-   * such as kube-apiserver, is the last suspect.
+   * Closes the largest recent senders, until they account for half of the received bytes. As long
+   * as any sends more than it usually does, only that excess counts. So a client that is always
+   * busy, such as kube-apiserver, is the last suspect.
    *
    * @return their addresses, the largest sender first
    */
