@@ -67,7 +67,17 @@ public final class PeerCapabilities {
       long heapBytes,
       OptionalLong clockOffset,
       OptionalLong medianOffset,
-      long askedNanos) {}
+      long askedNanos) {
+    /** The report of a member that is too old. It agrees to no format, and tells no time. */
+    static Report tooOld(long askedNanos) {
+      OptionalLong none = OptionalLong.empty();
+      return new Report(ClusterFormat.INITIAL, Heap.MAX_BYTES, none, none, askedNanos);
+    }
+
+    boolean isTooOld() {
+      return format == ClusterFormat.INITIAL;
+    }
+  }
 
   private final MemberState state;
   private final NodeCluster cluster;
@@ -249,7 +259,7 @@ public final class PeerCapabilities {
           .log("peer runs a release that is too old; upgrade it");
     }
     if (!supported.isSupported()) {
-      return new Report(supported, Heap.MAX_BYTES, none, none, askedNanos);
+      return Report.tooOld(askedNanos);
     }
     long heap = in.getVarLong();
     long clock = in.getVarLong();
@@ -273,6 +283,6 @@ public final class PeerCapabilities {
             || age > DRIFT_CHECK_EVERY.toNanos()
             || (Math.abs(offset.getAsLong() - own) > CLOCK_SKEW_MILLIS_MAX
                 && age > CLOCK_AGE_MAX.toNanos());
-    return isOfConnection(known, member, nowNanos) && !(isClockDue && known.format().isSupported());
+    return isOfConnection(known, member, nowNanos) && (!isClockDue || known.isTooOld());
   }
 }
