@@ -241,7 +241,7 @@ class RevertIT {
     private static void checkEnd(int exit, String output) {
       boolean hasConflict = output.contains("written since the preview");
       assertThat(exit).as(output).isEqualTo(hasConflict ? 1 : 0);
-      assertThat(output.contains("of the preview were not written"))
+      assertThat(output.contains("not written; preview the revert again"))
           .as(output)
           .isEqualTo(hasConflict);
     }

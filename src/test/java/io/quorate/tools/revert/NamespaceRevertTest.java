@@ -174,7 +174,8 @@ class NamespaceRevertTest {
 
     CtlRun run = CtlRun.of(endpoint, "revert", "--namespace=shop", "--rev=" + late, "--yes");
     assertThat(run.exit()).isOne();
-    assertThat(run.err()).contains("deployments/shop/web, were already being deleted");
+    assertThat(run.err())
+        .contains("1 object was already being deleted, such as /registry/deployments/shop/web");
   }
 
   @Test

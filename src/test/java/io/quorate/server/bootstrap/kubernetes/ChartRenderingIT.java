@@ -184,7 +184,7 @@ class ChartRenderingIT {
   /** Argo CD with server-side apply reports a default in an item of a list as a difference. */
   @Test
   void itemsOfAtomicListsHaveTheirDefaults() {
-    List<Node> chart = helm.template("--set=metrics.serviceMonitor.enabled=true");
+    List<Node> chart = helm.template("--set=metrics.enabled=true");
     Node claim =
         Node.only(chart, "StatefulSet").at("spec").items("volumeClaimTemplates").getFirst();
     assertThat(claim.at("apiVersion").text()).isEqualTo("v1");
